@@ -4,6 +4,7 @@ import static dev.pleach.dag.member.internal.TestDevice.digest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.Digest;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
@@ -14,6 +15,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests single cases of the removal of a device. */
 class DeviceRemovalTest {
@@ -104,6 +107,47 @@ class DeviceRemovalTest {
           .forEach(executor::write);
       assertThat(executor.role(phone)).isEmpty();
     }
+  }
+
+  @Test
+  void stepDown_otherDeviceAcceptsWritesConcurrently_keepsTheAcceptance() {
+    senior.receiveFrom(ann);
+    TestDevice tablet = senior.inviteOwnDevice("tablet");
+    Extension.Type type = Extension.Type.AMENDMENT;
+    Cid write = Cid.ofBlock(Digest.of(digest("write")));
+    byte[] acceptance =
+        OpenDecision.acceptOfDevice(lostKey, Map.of(MemberActions.BOOK, List.of(write))).get(0);
+    Block first = tablet.write(tablet.entries.revocations(tablet.state()).beginExtension(type));
+    tablet.write(
+        tablet.entries.revocations(tablet.state()).endExtension(first.cid(), type, acceptance));
+    senior
+        .entries
+        .revocations(senior.state())
+        .assignVoluntarily(senior.member().id(), Optional.of(Role.WRITE), Set.of())
+        .forEach(senior::write);
+
+    senior.receiveFrom(tablet);
+
+    assertThat(senior.state().rights(lost.author, MemberActions.BOOK).isAccepted(write)).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"READ", "WRITE"})
+  void join_afterAVoidJoin_givesEffectToItsWritesOnlyAsAWriter(Role role) {
+    lost.receiveFrom(ann);
+    remove(ann);
+    TestDevice added = lost.inviteOwnDevice("added");
+    ann.receiveFrom(lost);
+    ann.decide(lost, Optional.of(role));
+    ann.write(
+        ann.entries.inviteToAccount(
+            ann.state(), lost.member().id(), OptionalLong.empty(), digest("again")));
+    TestDevice again = ann.newAuthorOf("added", "again");
+
+    again.write(again.entries.join(again.log, digest("again"), ""));
+
+    assertThat(again.role(again)).contains(role);
+    assertThat(MemberActions.writesCount(again.state(), added)).isEqualTo(role.mayWrite());
   }
 
   private void remove(TestDevice caller) {

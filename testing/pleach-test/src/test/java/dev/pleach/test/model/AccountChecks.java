@@ -28,11 +28,6 @@ final class AccountChecks {
     }
     Optional<String> id = self.map(Member::id);
     boolean isPerson = id.equals(Optional.of(run.signIns.idOf(signIn.member())));
-    if (self.isEmpty()
-        && !run.rights.hasSignedOut(peer)
-        && run.joins.mayLoseToReplacedJoin(signIn)) {
-      return; // The final checks require a report, and give the device a new invite.
-    }
     if (run.rights.hasSignedOut(peer)
         ? self.isPresent()
         : !isPerson && !(self.isEmpty() && run.rights.mayBeOut(peer))) {
@@ -74,12 +69,11 @@ final class AccountChecks {
   }
 
   /**
-   * A device does not store the recovery link, a restore may discard an invite, an invite may have
-   * expired, and a replaced join may have won.
+   * A device does not store the recovery link, a restore may discard an invite, and an invite may
+   * have expired.
    */
   private boolean mayBeMissing(SignIn signIn, Set<Cid> known) {
     return run.rights.mayBeOut(signIn.peer())
-        || run.joins.mayLoseToReplacedJoin(signIn)
         || (!run.signIns.isAmong(signIn, known)
             && (signIn.kind() == SignIn.Kind.RECOVERY
                 || signIn

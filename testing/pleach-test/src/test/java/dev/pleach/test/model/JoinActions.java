@@ -99,14 +99,11 @@ final class JoinActions {
     }
   }
 
-  /**
-   * Gives each device that is refused for a late or replaced join one new invite for the same
-   * member.
-   */
+  /** Gives each device that is refused for a late join one new invite for the same member. */
   static void inviteLateDevicesAgain(Run run) {
     for (Peer peer : run.peers) {
       SignIn late = run.signIns.current(peer);
-      if (run.joins.isRefusedAsLate(late) || run.joins.hasLostToReplacedJoin(late)) {
+      if (run.joins.isRefusedAsLate(late)) {
         run.joins.checkRefusalIsReported(late);
         run.log(peer + " joins with a new invite for " + late.member());
         AccountActions.signIn(

@@ -3,7 +3,6 @@ package dev.pleach.test.model;
 import dev.pleach.dag.Cid;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -143,27 +142,5 @@ final class JoinChecks {
           Optional.empty(),
           "the members refuse " + late + ", but joinFailure is empty");
     }
-  }
-
-  /**
-   * Returns true if a device has replaced an unconfirmed join for another member, although a peer
-   * had received that join. The first join may then win, which ends the second sign-in.
-   */
-  boolean mayLoseToReplacedJoin(SignIn signIn) {
-    return run.signIns.joins().entrySet().stream()
-        .filter(join -> join.getValue().peer().equals(signIn.peer()))
-        .filter(join -> !join.getValue().member().equals(signIn.member()))
-        .map(Map.Entry::getKey)
-        .anyMatch(
-            join -> !run.signIns.follows(signIn, join) && run.recorder.devicesOf(join).size() > 1);
-  }
-
-  /** Returns true if, after the final sync, only a replaced join explains why a device is out. */
-  boolean hasLostToReplacedJoin(SignIn signIn) {
-    return mayLoseToReplacedJoin(signIn)
-        && run.signIns.isLastCall(signIn)
-        && !run.rights.mayBeRemoved(signIn)
-        && AccountActions.knows(run, run.owner(), signIn.member())
-        && !AccountActions.isActive(run.owner(), signIn.peer());
   }
 }

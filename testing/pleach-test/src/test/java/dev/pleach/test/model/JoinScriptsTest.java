@@ -20,7 +20,7 @@ class JoinScriptsTest {
   }
 
   @Test
-  void replacedJoin_wins_oneNewInviteAdmitsTheDevice() {
+  void replacedJoin_peerHasReceivedIt_nextJoinWins() {
     assertNoViolation("SIGN_OUTS", JoinScriptsTest::replaceReceivedJoin);
   }
 
@@ -63,7 +63,7 @@ class JoinScriptsTest {
     Run run = script.run;
     run.log("phone joins with an invite from " + script.owner);
     Peer phone = run.join("phone", Role.WRITE, "*");
-    // The second invite follows the first invite in the member log, so the first join wins.
+    // The second invite follows the first invite in the member log, so the first join comes first.
     script.meet(script.owner, script.admin);
     SignIns.Invitation second = AccountActions.inviteWriter(run, script.admin, "user");
     deliverJoinWithoutConfirmation(run, phone, script.owner);

@@ -21,6 +21,7 @@ final class Rights {
   private final Run run;
   private final List<Decision> decisions = new ArrayList<>();
   private final List<Acceptance> acceptances = new ArrayList<>();
+  private final Set<Cid> cancelledInvites = new HashSet<>();
 
   /** A call that accepts the revoked writes of a member. */
   private record Acceptance(String member, Set<Cid> received) {}
@@ -322,13 +323,17 @@ final class Rights {
         && !run.signIns.follows(signIn, decision.entry());
   }
 
+  void onInviteCancelled(Cid entry) {
+    cancelledInvites.add(entry);
+  }
+
   private boolean mayLoseInvite(String device) {
     return run.signIns.ofDevice(device).stream().anyMatch(this::mayLoseInvite);
   }
 
   /**
    * Returns true if an admin has removed or demoted the inviter without knowing of the join, which
-   * may void the invite.
+   * may void the invite, or has cancelled the invite.
    */
   boolean mayLoseInvite(SignIn signIn) {
     return mayLoseInvite(signIn, any -> true);
@@ -336,21 +341,22 @@ final class Rights {
 
   /** Considers only the matching decisions about the inviters. */
   boolean mayLoseInvite(SignIn signIn, Predicate<Decision> counts) {
-    return signIn
-        .inviter()
-        .filter(
-            inviter ->
-                mayLoseInvite(inviter, counts)
-                    || mayLosePromotion(inviter)
-                    || about(inviter)
-                        .filter(counts)
-                        .filter(decision -> missesJoin(decision, inviter, signIn))
-                        .anyMatch(
-                            decision ->
-                                decision.revokesAdminRole()
-                                    && (decision.isAboutDevice()
-                                        || signIn.kind() != SignIn.Kind.OWN_DEVICE)))
-        .isPresent();
+    return signIn.invite().filter(cancelledInvites::contains).isPresent()
+        || signIn
+            .inviter()
+            .filter(
+                inviter ->
+                    mayLoseInvite(inviter, counts)
+                        || mayLosePromotion(inviter)
+                        || about(inviter)
+                            .filter(counts)
+                            .filter(decision -> missesJoin(decision, inviter, signIn))
+                            .anyMatch(
+                                decision ->
+                                    decision.revokesAdminRole()
+                                        && (decision.isAboutDevice()
+                                            || signIn.kind() != SignIn.Kind.OWN_DEVICE)))
+            .isPresent();
   }
 
   /** A repeated removal also removes the devices whose join the first removal has missed. */
@@ -465,10 +471,6 @@ final class Rights {
     SignIn signIn = run.signIns.current(peer);
     if (isOut(signIn, run.ledger.blocksOn(peer.device))) {
       return Set.of(Role.RELAY);
-    }
-    if (mayLoseInvite(signIn) && run.signIns.ofDevice(peer.name()).size() > 1) {
-      return Collections.unmodifiableSet(
-          EnumSet.allOf(Role.class)); // The device may return to an earlier member.
     }
     // An added device keeps the role of its invite until an admin has received a concurrent change.
     boolean isAdded = signIn.kind() == SignIn.Kind.ADDED_DEVICE;

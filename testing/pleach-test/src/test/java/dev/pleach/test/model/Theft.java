@@ -21,6 +21,9 @@ final class Theft {
   /** The invites that the lost phone has created before the loss, and that the thief may use. */
   final List<Invitation> openInvites = new ArrayList<>();
 
+  /** All invites that the lost phone has left, including those that the thief has used. */
+  final List<Invitation> leftInvites = new ArrayList<>();
+
   /** The invite of the lost phone's backup, which any number of devices can use. */
   Optional<Invitation> backupInvite = Optional.empty();
 

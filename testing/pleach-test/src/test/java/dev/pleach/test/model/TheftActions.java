@@ -1,5 +1,6 @@
 package dev.pleach.test.model;
 
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.Members;
@@ -54,7 +55,9 @@ final class TheftActions {
 
   static void leaveInvite(Run run, Theft theft) {
     run.log(theft.lostPhone + " creates a device invite that stays open");
-    theft.openInvites.add(AccountActions.inviteOwnDevice(run, theft.lostPhone));
+    SignIns.Invitation invite = AccountActions.inviteOwnDevice(run, theft.lostPhone);
+    theft.openInvites.add(invite);
+    theft.leftInvites.add(invite);
   }
 
   static void leaveBackupInvite(Run run, Theft theft) {
@@ -162,6 +165,9 @@ final class TheftActions {
         theft -> {
           if (theft.newAdmins.size() < NEW_ADMINS_MAX) {
             Peer admin = addAdmin(run, theft);
+            if (run.randomFor("cancellation by " + admin.name()).chance(0.7)) {
+              cancelOpenInvites(run, theft, admin);
+            }
             if (random.chance(0.6)) {
               removeAndTell(run, theft, admin, random);
             }
@@ -176,6 +182,23 @@ final class TheftActions {
     theft.newAdmins.add(admin);
     NetworkActions.meet(run, admin, run.owner());
     return admin;
+  }
+
+  /** Lets an admin cancel the invites of the lost phone that its member list shows as open. */
+  static void cancelOpenInvites(Run run, Theft theft, Peer admin) {
+    Members members = admin.database().members();
+    for (SignIns.Invitation invite : theft.leftInvites) {
+      Cid entry = invite.entry().orElseThrow();
+      members.list().stream()
+          .flatMap(member -> member.invites().stream())
+          .filter(entry.digest().hex()::startsWith)
+          .forEach(
+              id -> {
+                run.log(admin + " cancels the invite of the lost phone");
+                members.revoke(id, Duration.ZERO);
+                run.rights.onInviteCancelled(entry);
+              });
+    }
   }
 
   /** Lets a new phone use the recovery link, and remove the lost phone. */

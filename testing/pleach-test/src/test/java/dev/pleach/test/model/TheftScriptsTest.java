@@ -98,6 +98,31 @@ class TheftScriptsTest {
 
   @Tag("extended")
   @Test
+  void removal_juniorAdminHasCancelledTheOlderInvite_isFinal() {
+    Outcome outcome =
+        assertNoViolation(
+            new Victim(Role.ADMIN, Phone.FIRST),
+            (script, theft) -> {
+              TheftActions.leaveInvite(script.run, theft);
+              script.meet(theft.lostPhone, script.owner);
+              theft.losePhone();
+              Peer junior = TheftActions.addAdmin(script.run, theft);
+              TheftActions.cancelOpenInvites(script.run, theft, junior);
+              script.meet(junior, script.owner);
+              TheftActions.remove(script.run, theft, script.owner, theft.lostPhone);
+              Peer added = ThiefActions.join(script.run, theft, theft.openInvites.remove(0));
+              script.meet(added, theft.lostPhone);
+              AccountActions.removeDevice(script.run, added, junior);
+              script.meet(added, script.writer);
+            });
+
+    assertThat(outcome.steps()).anyMatch(step -> step.contains("cancels the invite"));
+    assertThat(outcome.milestones())
+        .contains(Milestone.FINAL_REMOVAL, Milestone.THIEF_DEVICE_IGNORED);
+  }
+
+  @Tag("extended")
+  @Test
   void removal_byAJuniorAdmin_isReportedAsNotFinal() {
     Outcome outcome =
         assertNoViolation(
