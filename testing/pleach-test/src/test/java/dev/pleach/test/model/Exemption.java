@@ -10,7 +10,8 @@ enum Exemption {
 
   REVOKED_ERASURE(
       "If an erasure is revoked, the document returns without the writes whose last copy the erasure has deleted, and without a later edit until its author has synced."),
-  PURGED("A concurrent edit cannot bring back a purged value."),
+  PURGED(
+      "A concurrent edit or undo cannot bring back a purged value, and the device reports the document."),
   REVOKED_PURGE(
       "A write that exists only in a revoked purge is hidden, and the device reports the document."),
   REVOKED("A removal or demotion revokes the writes that the deciding device had not received."),
