@@ -43,10 +43,10 @@ final class SubscriptionActions {
 
   /** Returns the union of the subscriptions of a device. */
   static Filter filterOf(Peer peer, String collection) {
-    return peer.database().subscriptions(collection).list().values().stream()
-        .map(Filter::parse)
-        .reduce((one, other) -> Filter.or(one, other))
-        .orElse(Filter.in("_id", List.of()));
+    return Filter.or(
+        peer.database().subscriptions(collection).list().values().stream()
+            .map(Filter::parse)
+            .toArray(Filter[]::new));
   }
 
   static void change(Run run, SeededRandom random) {
