@@ -15,7 +15,7 @@ const READ_ONLY = new Set([
   'awaitPeers', 'canUndo', 'canRedo', 'subscriptions', 'coverage', 'awaitComplete', 'queryPeers', 'setOnline',
   'unsavedDatabases', 'syncState', 'storagePeers', 'rules', 'newestSchemaVersion', 'databaseName', 'deletedIds', 'isRecoverable',
   'findDatabase', 'hasKeyPerCollection', 'diagnose', 'sync', 'scansHosts', 'scanProgress', 'inspect',
-  'preparePrivateDatabase' // A receipt would store the secret in the result of this call.
+  'preparePrivateDatabase', 'prepareRecoveryLink' // A receipt would store the secret in the result of these calls.
 ])
 
 /** The idempotent writes that run in several steps. Any other asynchronous write runs at most once. */

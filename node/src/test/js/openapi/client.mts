@@ -162,6 +162,14 @@ async function checkMembers() {
   await POST('/v2/database/uncounted', { body: { database } });
 }
 
+async function checkRecoveryLink() {
+  const late = { database: 'late' };
+  await POST('/v2/database/create', { body: { databaseName: late.database, recoverable: false } });
+  const { recoveryLink } = (await POST('/v2/database/prepare-recovery-link', { body: late })).data!;
+  const added = (await POST('/v2/database/add-recovery-link', { body: { ...late, recoveryLink } })).data!;
+  assert.equal(added.recoverable, true);
+}
+
 async function checkSignOut() {
   const { link } = (await POST('/v2/database/invite', { body: { database, role: 'write' } })).data!;
   await host.POST('/v2/database/join', { body: { address: link, databaseName: database } });
@@ -196,6 +204,7 @@ await checkHosting();
 await checkPeers();
 await checkSubscriptions();
 await checkMembers();
+await checkRecoveryLink();
 await checkSignOut();
 await checkRemovals();
 await checkMove();

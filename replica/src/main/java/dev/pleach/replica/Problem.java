@@ -102,8 +102,8 @@ public record Problem(
     MEMBER_WRITES_REVOKED,
 
     /**
-     * A concurrent decision has voided an invite, a join, a role change or a change of rules. Only
-     * admin devices report this kind.
+     * A concurrent decision has voided an invite, a join, a role change, a change of rules or a
+     * recovery link. Only admin devices and the device that has added the link report this kind.
      */
     ADMIN_CHANGE_VOIDED,
 

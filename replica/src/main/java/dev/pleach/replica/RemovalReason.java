@@ -10,7 +10,7 @@ public enum RemovalReason {
       "This device was removed from the database, so no member accepts its data. Export what you need, and repeat the call with UnsentChanges.DISCARD (--discard-unsent)."),
   /** Only this device can decrypt the copy that a host or a remote storage has. */
   NO_RECOVERY(
-      "Only this device has the key of the database, so the copy on a host or in a storage is not safe. Write a backup and keep the file elsewhere, or add a second device; after deleteDatabase, join the database again first. To give the data up, use UnsentChanges.DISCARD (--discard-unsent)."),
+      "Only this device has the key of the database, so the copy on a host or in a storage is not safe. Call addRecoveryLink ('client database add-recovery-link'), or write a backup and keep the file elsewhere; after deleteDatabase, join the database again first. To give the data up, use UnsentChanges.DISCARD (--discard-unsent)."),
   /** No connected peer may take the only copy. */
   STORAGE_PEER_NEEDED(
       "The connected peers only receive, or an admin could remove the peers before they pass the data on. Connect to an owner or a host that syncs all affected collections, or name a peer with setStoragePeers. After a sign-out, a member with the collections suffices while all admin devices are connected too; remove a lost admin device with removeDevice."),

@@ -2,8 +2,10 @@ package dev.pleach.browser.engine;
 
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Members;
@@ -42,10 +44,19 @@ final class MemberCalls {
         in -> links.of(members(in).inviteOwnDevice(validFor(in))),
         "inviteDevice",
         in -> links.of(members(in).inviteDevice(in.string("member"), validFor(in))),
+        "prepareRecoveryLink",
+        in -> links.withoutWarning(ApiBridge.prepareRecoveryLink(members(in))),
+        "addRecoveryLink",
+        this::addRecoveryLink,
         "joinFailure",
         in -> CallResults.stringOrNull(members(in).joinFailure()),
         "revokedLocalWrites",
         in -> Document.of(members(in).revokedLocalWrites()).toValue());
+  }
+
+  private Value addRecoveryLink(Arguments in) {
+    ApiBridge.storeRecoveryLink(members(in), Invite.parse(in.string("link")));
+    return CallHandler.noResult();
   }
 
   private Members members(Arguments in) {

@@ -7,9 +7,23 @@ import dev.pleach.docdb.Document;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests a recovery that a page resumes too late. accounts.mjs tests the other account calls. */
+/** Tests an added link and a late recovery. accounts.mjs tests the other account calls. */
 @Tag("interop")
 class AccountCallsTest {
+  @Test
+  void addRecoveryLink_preparedLink_makesTheDatabaseRecoverable() throws Exception {
+    try (SimulatedPage page = new SimulatedPage(InMemNetwork.create())) {
+      String created = page.call("privateDatabase", "'name': 'account'");
+      page.select(Document.parse(created).text("address").orElseThrow(), "");
+
+      String link = page.call("prepareRecoveryLink", "");
+      assertThat(page.call("isRecoverable", "")).isEqualTo("false");
+      page.call("addRecoveryLink", "'link': " + link);
+
+      assertThat(page.call("isRecoverable", "")).isEqualTo("true");
+    }
+  }
+
   @Test
   void resumeRecovery_deviceHasRecoveredAndSignedOut_doesNotRecoverAgain() throws Exception {
     InMemNetwork network = InMemNetwork.create();

@@ -243,6 +243,15 @@ public final class MembersHandle {
   }
 
   /**
+   * Gives the database the recovery key with a secret. The secret is not stored.
+   *
+   * @param isDryRun true to check only whether this device may add the key
+   */
+  public CompletionStage<?> addRecoveryKey(InviteSecret secret, boolean isDryRun) {
+    return memberWriter.addRecoveryKey(database, secret, isDryRun);
+  }
+
+  /**
    * Makes this device the owner device with the highest rank, as soon as the device has the member
    * log. The secret is not stored, so a restart before that time requires another call. The secret
    * then stays in memory for up to a day, in case the log was outdated.

@@ -1,6 +1,7 @@
 package dev.pleach.dag.member.internal;
 
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.member.Role;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -45,6 +46,11 @@ final class ConcurrentEntryResolver implements CausalContext {
 
   private final EntryNode commonBase;
 
+  /** True if the region adds a recovery key, so that {@link #addedKey} is the resulting key. */
+  private boolean hasAdditions;
+
+  private Optional<Recovery> addedKey = Optional.empty();
+
   private ConcurrentEntryResolver(List<EntryNode> heads, Function<EntryNode, MemberState> after) {
     PriorityQueue<EntryNode> pending = new PriorityQueue<>(Collections.reverseOrder());
     Set<EntryNode> queued = new HashSet<>(heads);
@@ -61,8 +67,12 @@ final class ConcurrentEntryResolver implements CausalContext {
     commonBase = pending.remove();
     Collections.reverse(nodes);
     nodes.forEach(node -> positions.put(node, positions.size()));
+    if (nodes.stream().anyMatch(node -> node.entry() instanceof Entry.AddRecoveryKey)) {
+      hasAdditions = true;
+      chooseRecoveryKey(after);
+    }
     applyRanks(new RecoveryPrecedence(after));
-    applyRevocations(after);
+    applyRevocations(after, true);
   }
 
   /** Returns the member state after the given entries and all their ancestors. */
@@ -72,7 +82,34 @@ final class ConcurrentEntryResolver implements CausalContext {
     for (EntryNode node : region.nodes) {
       state = EntryApplier.apply(state, node, region);
     }
-    return state;
+    return region.hasAdditions ? state.withRecovery(region.addedKey) : state;
+  }
+
+  /**
+   * Keeps at most one of the added recovery keys, and voids all entries with a rank from another
+   * key. Ranks come from the key, so they must not decide about the key.
+   */
+  private void chooseRecoveryKey(Function<EntryNode, MemberState> after) {
+    applyRevocations(after, false);
+    addedKey =
+        nodes.stream()
+            .filter(node -> node.entry() instanceof Entry.AddRecoveryKey && takesEffect(node))
+            .min(Authorization::compareBySeniority)
+            .flatMap(node -> after.apply(node).recovery());
+    invalidated.clear();
+    invalidatedByDecision.clear();
+    Optional<PublicKey> valid = addedKey.map(one -> one.key().key());
+    for (EntryNode node : nodes) {
+      if (RecoveryPrecedence.rankOf(node) > 0
+          && (valid.isEmpty()
+              || !valid.equals(after.apply(node).recovery().map(one -> one.key().key())))) {
+        invalidated.add(node);
+        invalidatedByDecision.add(node);
+      } else if (node.entry() instanceof Entry.Recover recovery) {
+        addedKey = addedKey.map(one -> one.with(recovery));
+      }
+    }
+    invalidateDependents(nodes.stream().filter(node -> node.authorization().isPresent()).toList());
   }
 
   private void applyRanks(RecoveryPrecedence precedence) {
@@ -92,7 +129,13 @@ final class ConcurrentEntryResolver implements CausalContext {
     }
   }
 
-  private void applyRevocations(Function<EntryNode, MemberState> after) {
+  /**
+   * Applies the revocations in the order of their seniority.
+   *
+   * @param countsAll false to omit the entries with a rank, and the entries that give up their
+   *     author's own rights, which any stolen device can backdate
+   */
+  private void applyRevocations(Function<EntryNode, MemberState> after, boolean countsAll) {
     List<EntryNode> authorizedNodes =
         nodes.stream().filter(node -> node.authorization().isPresent()).toList();
     Map<Object, List<EntryNode>> byActor = new HashMap<>();
@@ -118,6 +161,7 @@ final class ConcurrentEntryResolver implements CausalContext {
             revocations.put(node, byActor.getOrDefault(revokeInvite.invite(), List.of()));
         case Entry.Genesis _,
             Entry.Recover _,
+            Entry.AddRecoveryKey _,
             Entry.Invite _,
             Entry.InviteDevice _,
             Entry.Join _,
@@ -130,7 +174,9 @@ final class ConcurrentEntryResolver implements CausalContext {
     }
     revocations.forEach(
         (revocation, affected) -> {
-          if (invalidated.contains(revocation)) {
+          Authorization by = revocation.authorization().orElseThrow();
+          if (invalidated.contains(revocation)
+              || (!countsAll && (by.rank() > 0 || by.isSelfRevocation(revocation.entry())))) {
             return;
           }
           Stream<EntryNode> revoked =

@@ -25,7 +25,14 @@ sealed interface Entry {
       implements Entry {}
 
   /** The Ed25519 key and the X25519 key that are derived from the secret of a recovery link. */
-  record RecoveryKey(PublicKey key, byte[] point) {}
+  record RecoveryKey(PublicKey key, byte[] point) {
+    static RecoveryKey ofSeed(byte[] seed) {
+      return new RecoveryKey(InviteKeys.of(seed), AgreementKey.ofSeed(seed).point());
+    }
+  }
+
+  /** Gives a database its recovery key. A key entry of the same commit wraps the content key. */
+  record AddRecoveryKey(RecoveryKey key) implements Entry {}
 
   /**
    * Makes a device the owner device with the highest rank.

@@ -90,6 +90,8 @@ final class EntryApplier {
       case Entry.InviteDevice invite -> inviteDevice(invite);
       case Entry.Join join -> join(join);
       case Entry.Recover recover -> recover(recover);
+      case Entry.AddRecoveryKey addition ->
+          setRecoveryKey(addition.key(), node.authorization().orElseThrow().member());
       case Entry.Author author -> {
         DeviceRecord device = requirePresent(devices.get(author.certificate().device()));
         rejoins = rejoins.withFurtherAuthor(device, node.author());
@@ -147,16 +149,17 @@ final class EntryApplier {
     DeviceRecord device = DeviceRecord.device(begin.certificate(), begin.name());
     DeviceRecord.Change change = new DeviceRecord.Change(node, true, node.cid(), Optional.empty());
     applyChange(device, change, RevocationCutoff.NONE);
-    recovery =
-        begin
-            .recoveryKey()
-            .map(
-                key ->
-                    DeviceRecord.invite(
-                        key.key(), key.point(), begin.name(), OptionalLong.empty(), change))
-            .map(key -> new Recovery(key, 0));
+    begin.recoveryKey().ifPresent(key -> setRecoveryKey(key, node.cid()));
     bindAuthor(begin.certificate());
     recordWrappedKey(begin.wrappedKey(), Set.of());
+  }
+
+  private void setRecoveryKey(Entry.RecoveryKey key, Cid member) {
+    SealedName name = requirePresent(members.get(member)).name();
+    DeviceRecord.Change change = new DeviceRecord.Change(node, true, member, Optional.empty());
+    DeviceRecord row =
+        DeviceRecord.invite(key.key(), key.point(), name, OptionalLong.empty(), change);
+    recovery = Optional.of(new Recovery(row, 0));
   }
 
   private void invite(Entry.Invite invite) {

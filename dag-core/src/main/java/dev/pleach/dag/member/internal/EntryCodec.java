@@ -46,6 +46,7 @@ final class EntryCodec {
   private static final int RECOVER = 16;
   private static final int JOIN_AGAIN = 17;
   private static final int JOIN_REPLACING = 18;
+  private static final int ADD_RECOVERY_KEY = 19;
 
   private static final int FORMER_KEY_BYTES =
       ContentKey.ID_BYTES + SivCipher.IV_BYTES + ContentKey.BYTES;
@@ -66,7 +67,7 @@ final class EntryCodec {
 
   private static Entry read(CborReader in) {
     in.startList();
-    int kind = (int) in.int64("kind of entry", 0, JOIN_REPLACING);
+    int kind = (int) in.int64("kind of entry", 0, ADD_RECOVERY_KEY);
     Entry entry =
         switch (kind) {
           case GENESIS,
@@ -75,6 +76,7 @@ final class EntryCodec {
               GENESIS_RECOVERABLE_KEY_PER_COLLECTION ->
               readGenesis(in, kind);
           case RECOVER -> readRecovery(in);
+          case ADD_RECOVERY_KEY -> new Entry.AddRecoveryKey(recoveryKey(in));
           case INVITE -> invite(in);
           case INVITE_DEVICE, INVITE_DEVICE_REUSABLE ->
               new Entry.InviteDevice(
@@ -119,9 +121,11 @@ final class EntryCodec {
         certificate,
         name(in, certificate.device()),
         readWrappedKey(in),
-        kind < GENESIS_RECOVERABLE
-            ? Optional.empty()
-            : Optional.of(new Entry.RecoveryKey(publicKey(in), point(in))));
+        kind < GENESIS_RECOVERABLE ? Optional.empty() : Optional.of(recoveryKey(in)));
+  }
+
+  private static Entry.RecoveryKey recoveryKey(CborReader in) {
+    return new Entry.RecoveryKey(publicKey(in), point(in));
   }
 
   private static void writeGenesis(CborWriter out, Entry.Genesis begin) {
@@ -175,6 +179,10 @@ final class EntryCodec {
     switch (entry) {
       case Entry.Genesis begin -> writeGenesis(out, begin);
       case Entry.Recover recovery -> writeRecovery(out, recovery);
+      case Entry.AddRecoveryKey addition ->
+          start(out, ADD_RECOVERY_KEY, 2)
+              .bytes(addition.key().key().bytes())
+              .bytes(addition.key().point());
       case Entry.Invite invite -> {
         start(out, INVITE, 7).int64(invite.role().ordinal());
         scopes(out, invite.scopes());

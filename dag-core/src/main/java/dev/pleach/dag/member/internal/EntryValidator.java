@@ -47,6 +47,8 @@ final class EntryValidator {
     return switch (entry) {
       case Entry.Join join -> checkJoin(join);
       case Entry.Recover recovery -> checkRecovery(recovery);
+      case Entry.AddRecoveryKey addition ->
+          authorize(entry, actor -> AddedRecoveryKeys.validate(before, actor, addition));
       case Entry.Author binding -> checkAuthorBinding(binding.certificate());
       case Entry.Invite invite ->
           authorize(
@@ -129,6 +131,7 @@ final class EntryValidator {
           requiredRoleFor(before.invites().get(revocation.invite()), own);
       case Entry.InviteDevice _, Entry.Share _ -> Optional.empty();
       case Entry.Label _ -> Optional.of(Role.ADMIN);
+      case Entry.AddRecoveryKey _ -> Optional.of(Role.OWNER);
       case Entry.Genesis _,
           Entry.Recover _,
           Entry.Join _,

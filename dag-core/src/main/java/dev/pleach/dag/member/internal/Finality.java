@@ -24,10 +24,22 @@ public final class Finality {
   private final MemberLog log;
   private final MemberState now;
   private final PublicKey caller;
+
+  /**
+   * If present, the instance examines what can void this addition of a recovery key. Entries with a
+   * rank do not count then, and the addition itself wins against the entries of its juniors.
+   */
+  private final Optional<EntryNode> addition;
+
   private final Map<EntryNode, Set<EntryNode>> descendants = new HashMap<>();
 
   /** Examines the current state of a log for the device that has made a call. */
   public Finality(MemberLog log, PublicKey caller) {
+    this(log, caller, Optional.empty());
+  }
+
+  private Finality(MemberLog log, PublicKey caller, Optional<EntryNode> addition) {
+    this.addition = addition;
     this.log = log;
     this.now = log.now();
     this.caller = caller;
@@ -36,6 +48,9 @@ public final class Finality {
   /** Returns the reason why the removal of a device is not final, or empty. */
   public Optional<FinalityLimit> ofDevice(PublicKey device) {
     List<PublicKey> devices = LogBranches.withFormerGuests(device, now);
+    if (canVoidRecoveryKey(devices)) {
+      return Optional.of(FinalityLimit.LATE_RECOVERY_KEY);
+    }
     List<Authorization> open =
         devices.stream().flatMap(one -> findOpenAuthorizations(one, Role.RELAY).stream()).toList();
     if (open.isEmpty()) {
@@ -49,6 +64,25 @@ public final class Finality {
     }
     boolean isOut = !Objects.requireNonNull(now.devices().get(device)).isActive();
     return Optional.of(isOut && own.isEmpty() ? FinalityLimit.NOT_AN_ADMIN : FinalityLimit.VOIDED);
+  }
+
+  /** Returns true if one of some devices can backdate an entry that voids the recovery key. */
+  private boolean canVoidRecoveryKey(List<PublicKey> devices) {
+    Optional<EntryNode> origin =
+        now.recovery()
+            .map(Recovery::origin)
+            .filter(one -> one.entry() instanceof Entry.AddRecoveryKey);
+    Finality withoutRanks = new Finality(log, caller, origin);
+    return origin.isPresent()
+        && devices.stream()
+            .anyMatch(
+                one ->
+                    !withoutRanks.findOpenAuthorizations(one, Role.OWNER).isEmpty()
+                        || withoutRanks.hasInviteOfSenior(one));
+  }
+
+  private boolean counts(EntryNode decision) {
+    return addition.isEmpty() || RecoveryPrecedence.rankOf(decision) == 0;
   }
 
   /**
@@ -68,11 +102,13 @@ public final class Finality {
 
   private Stream<EntryNode> closingEntries(DeviceRecord invite, DeviceRecord holder) {
     return Stream.of(
+            addition.stream(),
             invite.removals().stream(),
             decisionsAbout(Revocations.subjectOf(holder.key())),
             decisionsAbout(invite.member().digest())
                 .filter(one -> one.entry() instanceof Entry.AssignRole to && to.role().isEmpty()))
-        .flatMap(entries -> entries);
+        .flatMap(entries -> entries)
+        .filter(this::counts);
   }
 
   private boolean voidsUsers(EntryNode closing, DeviceRecord invite) {
@@ -91,6 +127,11 @@ public final class Finality {
     // Only an admin's or an owner's entry can void the assignment.
     Role lost = remaining < Role.ADMIN.ordinal() ? Role.ADMIN : Role.OWNER;
     Accounts accounts = new Accounts(now);
+    if (remaining < Role.OWNER.ordinal()
+        && canVoidRecoveryKey(
+            accounts.devicesOf(account).stream().map(one -> one.key()).toList())) {
+      return Optional.of(FinalityLimit.LATE_RECOVERY_KEY);
+    }
     return accounts.devicesOf(account).stream()
         .flatMap(device -> findOpenAuthorizations(device.key(), lost).stream())
         .filter(one -> accounts.idOf(one.member()).equals(account))
@@ -116,11 +157,18 @@ public final class Finality {
   private boolean isVoidAfter(EntryNode node, Authorization authorization) {
     Optional<DeviceRecord> invite = authorization.invite().map(one -> invite(one.cid()));
     return invite.filter(this::isVoid).isPresent()
+        || addition
+            .filter(
+                one ->
+                    descendantsOf(one).contains(node)
+                        || one.authorization().orElseThrow().isSeniorTo(authorization))
+            .isPresent()
         || invite.stream()
             .flatMap(one -> one.removals().stream())
             .anyMatch(
                 entry ->
                     entry.isFinalRemoval()
+                        && counts(entry)
                         && entry.authorization().orElseThrow().isSeniorTo(authorization)
                         && !descendantsOf(authorization.deviceSince()).contains(entry))
         || Stream.of(
@@ -132,6 +180,7 @@ public final class Finality {
             .anyMatch(
                 entry ->
                     authorization.isRevokedBy(entry.entry())
+                        && counts(entry)
                         && entry.authorization().orElseThrow().isSeniorTo(authorization)
                         && !descendantsOf(entry).contains(node));
   }

@@ -6,6 +6,8 @@ public enum FinalityLimit {
   NOT_AN_ADMIN,
   /** An affected device is or was senior to the caller. */
   SENIOR_TARGET,
+  /** An affected device can void the recovery key, because that key was added later. */
+  LATE_RECOVERY_KEY,
   /** A concurrent decision about the caller has voided the entry. */
   VOIDED
 }

@@ -136,6 +136,7 @@ public final class Keyring {
       }
       case Entry.Label label -> shared.addEntry(label);
       case Entry.Recover _,
+          Entry.AddRecoveryKey _,
           Entry.Invite _,
           Entry.InviteDevice _,
           Entry.Join _,
@@ -185,6 +186,7 @@ public final class Keyring {
       case Entry.Key key -> key.wrappedKey();
       case Entry.Share share -> share.wrappedKey();
       case Entry.Author _,
+          Entry.AddRecoveryKey _,
           Entry.AssignRole _,
           Entry.RemoveDevice _,
           Entry.RevokeInvite _,

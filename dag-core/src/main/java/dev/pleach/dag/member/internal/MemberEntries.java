@@ -104,12 +104,7 @@ public final class MemberEntries {
       Optional<InviteSecret> recovery,
       Consumer<byte[]> random) {
     Optional<Entry.RecoveryKey> recoveryKey =
-        recovery
-            .map(InviteSecret::bytes)
-            .map(
-                seed ->
-                    new Entry.RecoveryKey(
-                        SigningKey.ofSeed(seed).publicKey(), AgreementKey.ofSeed(seed).point()));
+        recovery.map(InviteSecret::bytes).map(Entry.RecoveryKey::ofSeed);
     ContentKey key = newContentKey(random);
     DeviceCertificate certificate =
         DeviceCertificate.sign(DeviceCertificate.NO_DATABASE, peerKey, author);
@@ -124,6 +119,12 @@ public final class MemberEntries {
                 WrappedKey.wrap(DeviceCertificate.NO_DATABASE, key, points, random),
                 recoveryKey));
     return new Founding(MemberLog.databaseIdOf(entry), entry);
+  }
+
+  /** Creates the entry that adds a recovery key. Call {@link #newKey} afterwards. */
+  public byte[] addRecoveryKey(MemberState state, byte[] recoverySeed) {
+    return validateAndEncode(
+        state, new Entry.AddRecoveryKey(Entry.RecoveryKey.ofSeed(recoverySeed)));
   }
 
   /**

@@ -39,6 +39,7 @@ public final class MemberLog {
   private final Map<Cid, EntryNode> nodes = new HashMap<>();
   private final Map<Cid, MemberState> stateAfter = new HashMap<>();
   private final List<EntryNode> insertionOrder = new ArrayList<>();
+  private final List<EntryNode> recoveryKeyAdditions = new ArrayList<>();
   private final Map<Cid, EntryNode> heads = new TreeMap<>();
 
   private final Cache<List<Cid>, MemberState> mergedStates =
@@ -141,6 +142,7 @@ public final class MemberLog {
     boolean changesPermissions =
         entry instanceof Entry.Invite
             || entry instanceof Entry.InviteDevice
+            || entry instanceof Entry.AddRecoveryKey
             || entry instanceof Entry.AssignRole
             || entry instanceof Entry.RemoveDevice
             || entry instanceof Entry.RevokeInvite;
@@ -159,6 +161,9 @@ public final class MemberLog {
     nodes.put(node.cid(), node);
     stateAfter.put(node.cid(), EntryApplier.apply(before, node, CausalContext.SEQUENTIAL));
     insertionOrder.add(node);
+    if (entry instanceof Entry.AddRecoveryKey) {
+      recoveryKeyAdditions.add(node);
+    }
     block.links().forEach(heads::remove);
     heads.put(node.cid(), node);
   }
@@ -323,6 +328,10 @@ public final class MemberLog {
   /** Returns the entries from this index on, in the order in which they were added. */
   List<EntryNode> entriesFrom(int index) {
     return insertionOrder.subList(index, insertionOrder.size());
+  }
+
+  List<EntryNode> recoveryKeyAdditions() {
+    return recoveryKeyAdditions;
   }
 
   /** Returns a new set of some entries and their descendants. */

@@ -180,7 +180,7 @@ public final class MemberState {
         && adminRecords.expiredInvites().containsKey(row.effectiveChange().node().cid());
   }
 
-  /** Returns true if the database was created with a recovery key. */
+  /** Returns true if the database has a recovery key. */
   public boolean hasRecoveryKey() {
     return recovery.isPresent();
   }
@@ -212,6 +212,21 @@ public final class MemberState {
 
   Optional<Recovery> recovery() {
     return recovery;
+  }
+
+  MemberState withRecovery(Optional<Recovery> next) {
+    return new MemberState(
+        this,
+        authors,
+        devices,
+        invites,
+        members,
+        keys,
+        collectionKeys,
+        adminRecords,
+        rejoins,
+        next,
+        scopes);
   }
 
   Rejoins rejoins() {
@@ -528,6 +543,7 @@ public final class MemberState {
                   .flatMap(invite -> requireMember(invite.member()).role());
           case Entry.Genesis _,
               Entry.Recover _,
+              Entry.AddRecoveryKey _,
               Entry.Invite _,
               Entry.InviteDevice _,
               Entry.Join _,

@@ -12,10 +12,16 @@ import java.util.Optional;
 /**
  * The recovery key of a database (docs/spec/accounts.md). No entry revokes the key. Immutable.
  *
- * @param key the public keys, as a recipient of content keys that belongs to the founder
+ * @param key the public keys, as a recipient of content keys that belongs to the member who has
+ *     created the key
  * @param generation the highest generation of a recovery so far, or 0
  */
 record Recovery(DeviceRecord key, long generation) {
+  /** Returns the genesis entry or the addition that contains the key. */
+  EntryNode origin() {
+    return key.effectiveChange().node();
+  }
+
   Recovery with(Entry.Recover entry) {
     return new Recovery(key, Math.max(generation, entry.generation()));
   }

@@ -113,6 +113,7 @@ public final class VoidedEntries {
       case Entry.RevokeInvite revocation -> examineRevocation(node, revocation, state);
       case Entry.Genesis _,
           Entry.Recover _,
+          Entry.AddRecoveryKey _,
           Entry.InviteDevice _,
           Entry.Author _,
           Entry.Key _,

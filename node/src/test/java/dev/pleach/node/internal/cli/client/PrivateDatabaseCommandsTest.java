@@ -133,6 +133,20 @@ class PrivateDatabaseCommandsTest {
   }
 
   @Test
+  void addRecoveryLink_databaseWithoutLink_printsTheOnlyValidLink() {
+    Path log = folder.resolve("late.log");
+    try (NodeProcess node = NodeProcess.start(folder.resolve("late"), log, List.of())) {
+      node.client().call("database/create", Json.node("recoverable", false));
+
+      String link =
+          runForValue(node, "database", "add-recovery-link").path("recoveryLink").asText();
+
+      assertThat(runForValue(node, "database", "join", link).has("waiting")).isFalse();
+      assertThat(runForError(node, "database", "add-recovery-link")).contains("already has");
+    }
+  }
+
+  @Test
   void rules_areSetPrintedAndRemoved() {
     runForValue(alice, "collection", "rules", "todos", "{\"fields\": {\"price\": \"admin\"}}");
     assertThat(runForError(alice, "collection", "rules", "todos", "{\"insertonly\": true}"))

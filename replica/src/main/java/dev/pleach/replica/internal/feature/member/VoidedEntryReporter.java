@@ -2,8 +2,10 @@ package dev.pleach.replica.internal.feature.member;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.member.Role;
 import dev.pleach.dag.member.internal.Accounts;
+import dev.pleach.dag.member.internal.AddedRecoveryKeys;
 import dev.pleach.dag.member.internal.Member;
 import dev.pleach.dag.member.internal.MemberLog;
 import dev.pleach.dag.member.internal.VoidedEntries;
@@ -26,7 +28,7 @@ import java.util.function.BiConsumer;
 
 /**
  * Reports each of the {@link VoidedEntries} once to one receiver, in the databases in which this
- * device is an admin. Must be used only on the engine thread.
+ * device is an admin. Also reports a void recovery link. Must be used only on the engine thread.
  */
 public final class VoidedEntryReporter implements MemberLogListener {
   private final MemberLogs logs;
@@ -45,19 +47,34 @@ public final class VoidedEntryReporter implements MemberLogListener {
   @Override
   public void memberLogChanged(DatabaseId database) {
     LocalMemberLog log = logs.log(database);
-    if (log.role().filter(Role::mayInvite).isEmpty()) {
+    Set<Problem> current = new LinkedHashSet<>();
+    AddedRecoveryKeys.findAuthorOfVoidKey(log.log(), log.self())
+        .ifPresent(author -> current.add(describeVoidLink(log, author)));
+    if (log.role().filter(Role::mayInvite).isPresent()) {
+      searches
+          .computeIfAbsent(log.log(), _ -> new VoidedEntries())
+          .find(log.log())
+          .forEach(finding -> current.addAll(describe(log, finding)));
+    } else if (current.isEmpty()) {
       return;
     }
-    Set<Problem> current = new LinkedHashSet<>();
-    searches
-        .computeIfAbsent(log.log(), _ -> new VoidedEntries())
-        .find(log.log())
-        .forEach(finding -> current.addAll(describe(log, finding)));
     Set<Problem> former = reported.getOrDefault(database, Set.of());
     reported.put(database, current);
     current.stream()
         .filter(problem -> !former.contains(problem))
         .forEach(problem -> receiver.accept(database, problem));
+  }
+
+  private static Problem describeVoidLink(LocalMemberLog log, PublicKey author) {
+    return problemOf(
+        log,
+        log.state().member(author).orElseThrow().id(),
+        Problem.Kind.ADMIN_CHANGE_VOIDED,
+        "a concurrent decision has voided the recovery link that %s has added; discard that link, and "
+            + (log.state().hasRecoveryKey()
+                ? "keep the link that another owner device has added"
+                : "call addRecoveryLink on the most senior owner device"),
+        Optional.of(new PeerId(author)));
   }
 
   private static List<Problem> describe(LocalMemberLog log, VoidedEntries.Finding finding) {
