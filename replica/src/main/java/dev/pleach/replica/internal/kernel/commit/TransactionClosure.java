@@ -254,8 +254,11 @@ final class TransactionClosure {
         further = 0;
         isExact = true;
       }
+      // Each block of a large edit outside a transaction has its own nonce.
+      if (!isInKeptPart || last.filter(TransactionMarker::isContinued).isEmpty()) {
+        isInKeptPart = nonce.map(isKept::test).orElse(isInKeptPart);
+      }
       last = Optional.of(block);
-      isInKeptPart = nonce.map(isKept::test).orElse(isInKeptPart);
       // A block of the maximum size has no space for its marker.
       if (isInKeptPart
           || (nonce.isEmpty() && block.payload().length > TransactionMarker.FULL_BYTES_MIN)) {

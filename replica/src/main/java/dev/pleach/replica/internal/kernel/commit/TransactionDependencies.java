@@ -199,9 +199,10 @@ final class TransactionDependencies {
     return missingIn(part.part().document()).containsKey(part);
   }
 
-  /** Returns the nonces of the transactions that lack a part. */
+  /** Returns the nonces of the transactions that lack a part of another document. */
   List<Long> noncesAwaiting(Dependency part) {
     return missingIn(part.part().document()).getOrDefault(part, Set.of()).stream()
+        .filter(node -> !node.isInOwnDocument(part))
         .map(node -> node.nonce)
         .toList();
   }

@@ -182,9 +182,11 @@ public final class WaitingDocuments {
       Map<DocumentId, WriteBatch.DocumentWrite> writes,
       Optional<PeerId> sender) {
     Dependency part = reference.part();
-    boolean isAbsent = isLacking(part, writes) || isReplaced(part, reference.nonce(), writes);
     // The rest of a large edit is awaited from any sender, also if an import delivers the blocks.
     boolean isOwnBlock = part.part().document().equals(reference.document());
+    // Each block of a large edit outside a transaction has its own nonce.
+    boolean isAbsent =
+        isLacking(part, writes) || (!isOwnBlock && isReplaced(part, reference.nonce(), writes));
     dependencies.addDependency(
         reference.document(),
         reference.block(),
