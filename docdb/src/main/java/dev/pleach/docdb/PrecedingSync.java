@@ -30,8 +30,8 @@ final class PrecedingSync {
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
 
   private static final String UNSENT_WRITES =
-      "this device was not in sync before the change; if syncState().isSaved() stays false after"
-          + " the next sync, keep the data, and join again to deliver the unsent writes";
+      "this device was not in sync before the change; keep its data, and sync until"
+          + " syncState().isSaved() is true, which delivers the unsent writes and the change";
   private static final String UNRECEIVED_WRITES =
       "this device was not in sync before the change; if the affected devices have writes or"
           + " decisions that this device has not received, problems will name them, and"

@@ -7,8 +7,8 @@ import java.util.List;
  * says.
  *
  * @param wasSynced whether the sync before the change was complete, or the change needed no sync.
- *     Otherwise the change may hide writes that this device has not received, or leave the unsent
- *     writes of this device waiting.
+ *     Otherwise the change may hide writes that this device has not received, or, if this device
+ *     gives up a right, may reach the other devices only after a later sync.
  * @param isFinal whether the affected devices can neither undo nor evade the change, even in the
  *     hands of a thief. The value is false while collections are unprotected, for a sign-out, for
  *     leaving and for stepping down, and true for a call that ends no right.

@@ -8,7 +8,6 @@ import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.dag.member.Role;
-import dev.pleach.dag.member.internal.Accounts;
 import dev.pleach.dag.member.internal.Device;
 import dev.pleach.dag.member.internal.Extension;
 import dev.pleach.dag.member.internal.FinalityLimit;
@@ -25,10 +24,11 @@ import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.internal.feature.member.DecisionWriter;
 import dev.pleach.replica.internal.feature.member.MemberLogWriter;
 import dev.pleach.replica.internal.feature.member.MembershipChangeHandler;
+import dev.pleach.replica.internal.feature.member.ResignationWriter;
 import dev.pleach.replica.internal.feature.member.RevocationWriter;
 import dev.pleach.replica.internal.feature.member.RevokedWriteScan;
-import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
 import dev.pleach.replica.internal.kernel.access.MemberLogs;
+import dev.pleach.replica.internal.kernel.access.Resignation;
 import dev.pleach.replica.internal.kernel.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.kernel.commit.LocalEdit;
 import dev.pleach.replica.internal.kernel.scheduling.EngineExecutor;
@@ -38,7 +38,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -59,6 +58,7 @@ public final class MembersHandle {
   private final MembershipChangeHandler changeHandler;
   private final RevocationWriter revocations;
   private final DecisionWriter decisions;
+  private final ResignationWriter resignations;
   private final LocalCommitQueue commits;
   private final Tombstones tombstones;
   private final Function<DatabaseId, RevokedWriteScan> newScan;
@@ -71,6 +71,7 @@ public final class MembersHandle {
       MembershipChangeHandler changeHandler,
       RevocationWriter revocations,
       DecisionWriter decisions,
+      ResignationWriter resignations,
       LocalCommitQueue commits,
       Tombstones tombstones,
       Function<DatabaseId, RevokedWriteScan> newScan,
@@ -81,6 +82,7 @@ public final class MembersHandle {
     this.changeHandler = changeHandler;
     this.revocations = revocations;
     this.decisions = decisions;
+    this.resignations = resignations;
     this.commits = commits;
     this.tombstones = tombstones;
     this.newScan = newScan;
@@ -267,29 +269,51 @@ public final class MembersHandle {
   }
 
   /**
-   * Removes this device, and deletes its unused invites. The device of a removed member writes the
-   * entry when the member is reinstated.
+   * Signs this device out, and deletes its unused invites. The entry waits until the unsent work of
+   * this device is delivered, or until its removed member is reinstated.
    */
   public CompletionStage<Void> signOut() {
-    return executor
-        .call(
-            () -> {
-              LocalMemberLog log = logs.log(database);
-              log.join().deleteUnusedInvites();
-              log.join().recovery().finish(Optional.empty());
-              Optional<Cid> join = new Accounts(log.state()).joinOf(log.self());
-              CompletionStage<Void> removal =
-                  log.role().isPresent()
-                      ? removeDevice(log.self())
-                      : CompletableFuture.completedFuture(null);
-              return removal.thenRun(() -> join.ifPresent(log.signOut()::put));
-            })
-        .thenCompose(Function.identity());
+    return resignations.signOut(database);
+  }
+
+  /**
+   * Lets the member of this device leave, or take a role that may not write. The entry waits as for
+   * {@link #signOut}.
+   */
+  public CompletionStage<Void> resign(Optional<Role> role, Set<ScopeId> allowedScopes) {
+    return resignations.demote(database, new Resignation.Demotion(role, allowedScopes));
   }
 
   /** Returns true if this device has signed out, although the member log still lists the device. */
   public CompletionStage<Boolean> isSignOutPending() {
-    return executor.call(() -> logs.log(database).signOut().isPending(logs.log(database).state()));
+    return executor.call(() -> resignation().filter(Resignation::signsOut).isPresent());
+  }
+
+  /**
+   * Returns a member of this device's account with the rights that remain after a {@link #resign}
+   * whose entry waits.
+   */
+  public CompletionStage<Member> withPendingDemotion(Member own) {
+    return executor.call(
+        () ->
+            resignation()
+                .flatMap(Resignation::demotion)
+                .map(
+                    kept ->
+                        new Member(
+                            own.id(),
+                            own.name(),
+                            kept.role(),
+                            kept.scopes(),
+                            own.devices(),
+                            own.expiresMillis(),
+                            own.invitedBy(),
+                            own.invites()))
+                .orElse(own));
+  }
+
+  private Optional<Resignation> resignation() {
+    return logs.log(database).join().resignation();
   }
 
   /**

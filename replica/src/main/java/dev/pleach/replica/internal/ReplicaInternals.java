@@ -231,6 +231,7 @@ public final class ReplicaInternals {
         engine.members(),
         engine.revocations(),
         engine.decisionWriter(database),
+        engine.resignations(),
         engine.commits(),
         engine.localStore().tombstones(),
         engine::newRevokedWriteScan,

@@ -163,7 +163,7 @@ class DeliveredAndCurrentTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void signOut_crashAfterABackgroundSync_reportsOnlyLaterWritesAsUnsent(boolean writesAgain) {
+  void signOut_crashAfterABackgroundSync_deliversEverythingAndIsSaved(boolean writesAgain) {
     TestDevice phone = addSubscriber();
     till(phone).insertOne(Document.of("_id", "delivered", "sum", 100));
     network.heal();
@@ -184,12 +184,12 @@ class DeliveredAndCurrentTest {
     SyncResult result = phone.pleach().sync(TIMEOUT);
 
     assertThat(till(ann).findById("delivered")).isPresent();
-    assertThat(till(ann).findById("later")).isEmpty();
-    assertResult(result, writesAgain ? Outcome.PARTIAL : Outcome.COMPLETE, !writesAgain, false);
+    assertThat(till(ann).findById("later").isPresent()).isEqualTo(writesAgain);
+    assertResult(result, Outcome.COMPLETE, true, false);
     network.disconnectAll();
     phone.crash();
     phone.start();
-    assertThat(state(phone).isSaved()).isEqualTo(!writesAgain);
+    assertThat(state(phone).isSaved()).isTrue();
   }
 
   @Test

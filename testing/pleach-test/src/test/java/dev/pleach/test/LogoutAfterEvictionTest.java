@@ -173,8 +173,11 @@ class LogoutAfterEvictionTest extends AlbumFixture {
   @Test
   void logout_lastTwoHoldersAtOnce_deletesNeitherCopy() {
     evictOnOwner("notes");
-    signOut(bob);
-    signOut(cat);
+    List.of(bob, cat).forEach(device -> device.pleach().sync(TIMEOUT));
+    network.disconnectAll();
+    List.of(bob, cat).forEach(device -> database(device).members().signOut());
+    network.heal();
+    network.settle();
 
     assertThat(delete(bob)).isFalse();
     assertThat(delete(cat)).isFalse();
@@ -194,7 +197,12 @@ class LogoutAfterEvictionTest extends AlbumFixture {
     assertThat(delete(cat)).isFalse();
     network.pass(LONG_WAIT);
 
-    assertThat(reasons(cat)).containsExactly(RemovalReason.NO_ACCESS);
+    assertThat(reasons(cat)).containsExactly(RemovalReason.NOT_ACCEPTED);
+
+    database(ann).createCollection("notes");
+    network.pass(LONG_WAIT);
+    assertThat(notes(ann).findById("first")).isPresent();
+    assertThat(reasons(cat)).isEmpty();
   }
 
   @Test

@@ -60,34 +60,6 @@ class PrecedingSyncTest extends PrecedingSyncFixture {
     assertThat(database(bob).syncState().isSaved()).isTrue();
   }
 
-  /** Reproduces the unsent writes of KF-19, and follows its precaution. */
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void signOutOrLeave_noPeerIsReachable_leavesWritesUnsentUntilTheNextJoin(boolean isLeaving) {
-    addHost();
-    TestDevice bob = member("bob", Role.WRITE);
-    visitHost(owner, bob);
-    connect(bob);
-    for (int i = 0; i < 600; i++) {
-      insert(bob, "offline " + i);
-    }
-
-    RevocationResult result =
-        isLeaving
-            ? members(bob).revoke("bob", SYNC_TIMEOUT)
-            : members(bob).signOutAfterSync(SYNC_TIMEOUT);
-
-    visitHost(bob, owner);
-    heal();
-    assertThat(result.wasSynced()).isFalse();
-    assertThat(notes(owner).countDocuments()).isLessThan(601);
-    assertThat(database(bob).syncState().isSaved()).isFalse();
-
-    join(bob, invite("reader", Role.READ));
-    assertThat(notes(owner).countDocuments()).isEqualTo(601);
-    assertThat(database(bob).syncState().isSaved()).isTrue();
-  }
-
   @Test
   void signOut_applicationIsKilledAfterwards_isSaved() {
     addHost();

@@ -46,9 +46,24 @@ final class AccountChecks {
                         .noneMatch(
                             removal ->
                                 run.recorder.positionOf(removal) >= signIn.position()
+                                    && !run.rights.wasCalledBefore(removal, signIn)
                                     && run.signIns.ancestorsOf(entry).contains(removal)),
                     Invariant.IDENTITY,
                     () -> signIn + " has joined after its removal, without a new call"));
+  }
+
+  /** Checks that signing out, leaving and stepping down have left no write on a device. */
+  void checkResignations() {
+    boolean mayHostRefuse = run.has(Feature.HOSTING);
+    for (Peer peer : run.honestPeers()) {
+      if (!mayHostRefuse && run.rights.hasOnlyResigned(peer)) {
+        List<Edit> unsent = SyncStateChecks.unsentEdits(run, peer);
+        run.check(
+            unsent.isEmpty(),
+            Invariant.DELIVERED,
+            () -> peer + " has given up its rights without delivering " + unsent);
+      }
+    }
   }
 
   /** Checks the owner's member list after all devices have synced. */

@@ -44,6 +44,20 @@ record Decision(
         receivedByAll);
   }
 
+  Decision withReceived(Set<Cid> blocks) {
+    return new Decision(
+        entries,
+        decider,
+        subject,
+        isAboutDevice,
+        role,
+        isVoluntary,
+        blocks,
+        incomplete,
+        unsynced,
+        receivedByAll);
+  }
+
   Cid entry() {
     return entries.get(0);
   }

@@ -52,6 +52,7 @@ final class FinalChecks {
     }
     if (run.hasAccounts() || run.checksJoins()) {
       run.accounts.checkMemberList();
+      run.accounts.checkResignations();
       run.joins.checkExpiredInvites();
       JoinActions.inviteLateDevicesAgain(run);
     }

@@ -3,6 +3,7 @@ package dev.pleach.test.model;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
+import dev.pleach.replica.NotAllowedException;
 import dev.pleach.test.TestDevice;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,12 +23,23 @@ final class Rights {
   private final List<Decision> decisions = new ArrayList<>();
   private final List<Acceptance> acceptances = new ArrayList<>();
   private final Set<Cid> cancelledInvites = new HashSet<>();
+  private final Resignations resignations;
+  private boolean isInCall;
 
   /** A call that accepts the revoked writes of a member. */
   private record Acceptance(String member, Set<Cid> received) {}
 
   Rights(Run run) {
     this.run = run;
+    this.resignations = new Resignations(run);
+  }
+
+  /** Returns the decisions with entries, including the entries that have followed their calls. */
+  private List<Decision> decisions() {
+    if (!isInCall) {
+      decisions.addAll(resignations.takeWritten());
+    }
+    return List.copyOf(decisions);
   }
 
   /**
@@ -92,7 +104,7 @@ final class Rights {
         run.signIns.all().stream()
             .filter(one -> one.kind() == SignIn.Kind.NEW_MEMBER)
             .flatMap(one -> one.invite().stream());
-    return Stream.concat(decisions.stream().map(Decision::entry), invites)
+    return Stream.concat(decisions().stream().map(Decision::entry), invites)
         .filter(entry -> removal.received().contains(entry) && !known.contains(entry))
         .anyMatch(entry -> !run.honestPeers().contains(run.signIns.of(entry).peer()));
   }
@@ -107,13 +119,26 @@ final class Rights {
     Decision decision =
         describe(decider, subject, kind == EntryKind.REMOVAL, role, isVoluntary, received);
     int earlier = run.recorder.size();
+    boolean mayWait =
+        decision.isSignOut() || (isVoluntary && !decision.isAboutDevice() && !role.mayWrite());
+    boolean hasReturned = false;
+    decisions.addAll(resignations.takeWritten());
+    isInCall = true;
     try {
       call.run();
+      hasReturned = true;
+    } catch (NotAllowedException e) {
+      mayWait = false;
+      throw e;
     } finally {
+      isInCall = false;
       List<Cid> entries =
           decision.isAboutDevice()
               ? entriesOfRemoval(earlier, decider, run.network.device(subject))
               : kind.writtenSince(run, earlier, decider);
+      if (mayWait && entries.isEmpty()) {
+        resignations.add(decision, earlier, hasReturned);
+      }
       decision = add(decision.withEntries(entries));
     }
     return decision;
@@ -279,16 +304,16 @@ final class Rights {
   }
 
   boolean hasAdminDecisions() {
-    return decisions.stream().anyMatch(decision -> !decision.isVoluntary());
+    return decisions().stream().anyMatch(decision -> !decision.isVoluntary());
   }
 
   /** Returns false for an entry that a device has written by itself, without a decision. */
   boolean isEntryOfCall(Cid entry) {
-    return decisions.stream().anyMatch(decision -> decision.entries().contains(entry));
+    return decisions().stream().anyMatch(decision -> decision.entries().contains(entry));
   }
 
   boolean hasDecisions() {
-    return !decisions.isEmpty();
+    return !decisions().isEmpty();
   }
 
   /** Returns true if a device has lost or given up the right to write at some time. */
@@ -311,7 +336,7 @@ final class Rights {
 
   /** Returns the decisions about the member or the device of a sign-in. */
   Stream<Decision> about(SignIn signIn) {
-    return decisions.stream().filter(decision -> concerns(decision, signIn));
+    return decisions().stream().filter(decision -> concerns(decision, signIn));
   }
 
   /** The removal of a device concerns all its sign-ins, except those that follow the removal. */
@@ -393,12 +418,14 @@ final class Rights {
   boolean mayBeRemoved(SignIn signIn) {
     return mayLoseInvite(signIn)
         || mayHaveCancelledInvite(signIn)
-        || about(signIn).anyMatch(one -> one.role() == Role.RELAY);
+        || Stream.concat(about(signIn), resignations.waitingIn(signIn))
+            .anyMatch(one -> one.role() == Role.RELAY);
   }
 
   /**
    * Returns true if the inviter has given up its rights without knowing of the join, or if the same
-   * applies to the inviter's own invite.
+   * applies to the inviter's own invite. A sign-out keeps the invite for the next device of its
+   * member.
    */
   boolean mayHaveCancelledInvite(SignIn signIn) {
     return signIn.inviter().filter(this::mayHaveCancelledInvite).isPresent()
@@ -407,6 +434,7 @@ final class Rights {
             .anyMatch(
                 one ->
                     one.isVoluntary()
+                        && !(one.isSignOut() && signIn.kind() == SignIn.Kind.OWN_DEVICE)
                         && !one.role().mayInvite()
                         && !run.signIns.isAmong(signIn, one.received()));
   }
@@ -432,6 +460,23 @@ final class Rights {
   /** Returns true if the disk of a device has a removal or a sign-out of the device. */
   boolean knowsRemoval(Peer peer) {
     return removalsOf(peer).stream().anyMatch(run.ledger.blocksOn(peer.device)::contains);
+  }
+
+  /** Returns true if the entry of a sign-out has waited until after the call of a sign-in. */
+  boolean wasCalledBefore(Cid entry, SignIn signIn) {
+    return resignations.wasCalledBefore(entry, signIn);
+  }
+
+  /** Returns true if a device has given up rights, and no other device has taken any. */
+  boolean hasOnlyResigned(Peer peer) {
+    return about(peer.name()).findAny().isPresent()
+        && about(peer.name()).allMatch(one -> one.isVoluntary() && one.decider().equals(peer))
+        && run.signIns.ofDevice(peer.name()).stream()
+            .noneMatch(
+                one ->
+                    mayLoseInvite(one)
+                        || mayHaveCancelledInvite(one)
+                        || run.expiries.mayBeLate(one));
   }
 
   /** Returns the entries that have removed a device. */
@@ -477,6 +522,7 @@ final class Rights {
     List<Decision> known = isAdded ? about(signIn).toList() : current(peer, signIn);
     Set<Role> roles = EnumSet.noneOf(Role.class);
     known.forEach(decision -> roles.add(decision.role()));
+    resignations.waitingIn(signIn).forEach(decision -> roles.add(decision.role()));
     if (isAdded || known.stream().noneMatch(one -> isByOwner(one) && !one.isAboutDevice())) {
       roles.add(run.signIns.firstRoleOf(signIn.member()));
     }

@@ -301,6 +301,11 @@ public final class LocalMemberLog {
     return new SignOutRecord(ports.store(), name().scope(), self(), invites);
   }
 
+  /** Must be called after a commit that may have changed the records of {@link #signOut}. */
+  public void onSignOutRecordsChanged() {
+    isStateStale = true;
+  }
+
   /** Returns this device's role. */
   public Optional<Role> role() {
     return state().role(self());

@@ -69,6 +69,14 @@ public interface ScopeAccess {
    */
   default void requireWrite() {}
 
+  /**
+   * Checks that this device has not given up the right to write. The engine's own writes omit this
+   * check, because they preserve earlier work.
+   *
+   * @throws dev.pleach.replica.NotAllowedException if the entry of a {@link Resignation} waits
+   */
+  default void requireNoResignation() {}
+
   /** Returns the heads of the member log that a new local block would name. */
   default List<Cid> memberLogHeads() {
     return List.of();

@@ -13,16 +13,18 @@ import dev.pleach.replica.internal.kernel.store.StoreSchema;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Stores that this device has signed out. The member log alone is not enough: the device of a
  * removed member cannot write its removal, and a concurrent removal of the member voids the entry.
- * The device would then return when its member is reinstated. Must be used only on the engine
- * thread.
+ * The device would then return when its member is reinstated. Also stores the {@link Resignation}
+ * whose entries wait. Must be used only on the engine thread.
  */
 public final class SignOutRecord {
   private final Store store;
   private final String name;
+  private final String resignationName;
   private final String replacedPrefix;
   private final PublicKey self;
   private final AcceptedInvites invites;
@@ -30,6 +32,7 @@ public final class SignOutRecord {
   SignOutRecord(Store store, ScopeId logScope, PublicKey self, AcceptedInvites invites) {
     this.store = store;
     this.name = StoreSchema.Records.SIGN_OUTS + logScope.hex();
+    this.resignationName = StoreSchema.Records.RESIGNATIONS + logScope.hex();
     this.replacedPrefix = StoreSchema.Records.REPLACED_JOINS + logScope.hex() + "/";
     this.self = self;
     this.invites = invites;
@@ -38,6 +41,35 @@ public final class SignOutRecord {
   /** Records durably that the sign-in with a join entry has ended. */
   public void put(Cid join) {
     store.commit(Batch.ofStates(List.of(StateRecord.put(name, join.digest().bytes()))));
+  }
+
+  /**
+   * Returns the records for a resignation from the current sign-in, with or without its entries.
+   */
+  public List<StateRecord> recordsOf(MemberState state, Resignation resignation, boolean waits) {
+    List<StateRecord> records = new ArrayList<>();
+    Optional<Cid> join = new Accounts(state).joinOf(self);
+    records.add(
+        waits
+            ? StateRecord.put(resignationName, resignation.encode(join.orElseThrow()))
+            : StateRecord.delete(resignationName));
+    join.filter(_ -> resignation.signsOut())
+        .ifPresent(one -> records.add(StateRecord.put(name, one.digest().bytes())));
+    return records;
+  }
+
+  /** Returns the deletions that cancel a resignation. */
+  public List<StateRecord> deletions() {
+    return List.of(StateRecord.delete(resignationName), StateRecord.delete(name));
+  }
+
+  /** Returns the resignation whose entries this device has not written yet. */
+  Optional<Resignation> findWaiting(MemberState state) {
+    return new Accounts(state)
+        .joinOf(self)
+        .flatMap(
+            join ->
+                store.states().get(resignationName).flatMap(one -> Resignation.decode(one, join)));
   }
 
   boolean exists() {
@@ -64,7 +96,7 @@ public final class SignOutRecord {
   }
 
   /** Returns true if the log lists this device as active in a sign-in that has ended. */
-  public boolean isPending(MemberState state) {
+  boolean isPending(MemberState state) {
     return new Accounts(state)
         .joinOf(self)
         .filter(join -> hasEnded(join, state) || isReplaced(join, state))

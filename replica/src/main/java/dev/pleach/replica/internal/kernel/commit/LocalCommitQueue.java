@@ -245,6 +245,8 @@ public final class LocalCommitQueue {
         if (!blocked.isEmpty() && mustWait(request, blocked)) {
           waiting.add(request);
           blocked.addAll(request.scopes());
+        } else if (!mayStart(request)) {
+          queued.decrementAndGet();
         } else if (request instanceof SteppedRequest<?> stepped) {
           running.add(stepped);
           blocked.addAll(stepped.scopes());
@@ -263,6 +265,26 @@ public final class LocalCommitQueue {
         queue.addFirst(waiting.get(i));
       }
     }
+  }
+
+  /** Fails a request that starts after this device has given up the right to write. */
+  private boolean mayStart(Request request) {
+    try {
+      for (ScopeId scope : request.scopes()) {
+        if (scopes.find(scope).isPresent()) {
+          scopes.access(scope).requireNoResignation();
+        }
+      }
+      return true;
+    } catch (RuntimeException e) {
+      request.fail(e);
+      return false;
+    }
+  }
+
+  /** Returns true if a request that runs in several tasks is writing to one of some scopes. */
+  public boolean isRunningIn(List<ScopeId> all) {
+    return running.stream().anyMatch(request -> !Collections.disjoint(request.scopes(), all));
   }
 
   private boolean mustWait(Request request, Set<ScopeId> blocked) {

@@ -144,6 +144,7 @@ public final class TransactionWorkspace {
     private void apply(DocumentEdit edit) {
       scopes.require(edit.name().scope());
       scopes.access(edit.name().scope()).requireWrite();
+      scopes.access(edit.name().scope()).requireNoResignation();
       DocumentName name = local.tombstones().current(edit.name());
       WorkingCopies.Result result = copies.apply(name, edit.edit());
       created.add(RecordedEdit.of(edit, name, result.created()));

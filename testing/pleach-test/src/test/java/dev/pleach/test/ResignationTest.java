@@ -1,0 +1,290 @@
+package dev.pleach.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Attachment;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.InviteTerms;
+import dev.pleach.docdb.Member;
+import dev.pleach.docdb.UnsentChanges;
+import dev.pleach.replica.NotAllowedException;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that the entry of a sign-out, of leaving and of stepping down waits for unsent work. */
+@Tag("long")
+class ResignationTest extends PrecedingSyncFixture {
+  /** More documents than a sync sends before a peer has processed the member log. */
+  private static final int OFFLINE_WRITES = 300;
+
+  private static final int ALL_NOTES = OFFLINE_WRITES + 1;
+
+  enum Call {
+    SIGN_OUT,
+    LEAVE,
+    STEP_DOWN
+  }
+
+  private TestDevice bobWithOfflineWrites(Role role) {
+    addHost();
+    TestDevice bob = member("bob", role);
+    visitHost(owner, bob);
+    notes(bob)
+        .insertMany(
+            IntStream.range(0, OFFLINE_WRITES).mapToObj(i -> Document.of("_id", "n" + i)).toList());
+    return bob;
+  }
+
+  private static void run(Call call, TestDevice device) {
+    switch (call) {
+      case SIGN_OUT -> members(device).signOut();
+      case LEAVE -> members(device).revoke("bob");
+      case STEP_DOWN -> members(device).grant("bob", Role.READ, List.of());
+    }
+  }
+
+  /** Returns the role of a device in the member list of another or the same device. */
+  private static Optional<Role> roleOf(TestDevice device, TestDevice viewer) {
+    return members(viewer).list().stream()
+        .filter(
+            member ->
+                member.devices().stream()
+                    .anyMatch(one -> one.peer().equals(device.peerId()) && !one.isOut()))
+        .map(Member::role)
+        .flatMap(Optional::stream)
+        .findFirst();
+  }
+
+  private static Optional<Role> roleAfter(Call call) {
+    return Optional.of(Role.READ).filter(_ -> call == Call.STEP_DOWN);
+  }
+
+  private static void assertRefused(Runnable call) {
+    assertThatThrownBy(call::run).isInstanceOf(NotAllowedException.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SIGN_OUT, WRITE", "SIGN_OUT, OWNER", "LEAVE, OWNER", "STEP_DOWN, ADMIN"})
+  void resign_offlineAndThenKilled_deliversAllWorkAndThenTheEntry(Call call, Role role)
+      throws IOException {
+    TestDevice bob = bobWithOfflineWrites(role);
+    Attachment photo = attach(bob, "photo");
+
+    run(call, bob);
+    bob.crash();
+    bob.start();
+
+    assertThat(roleOf(bob, bob)).isEqualTo(roleAfter(call));
+    assertThat(members(bob).self().isEmpty()).isEqualTo(call == Call.SIGN_OUT);
+    assertThat(database(bob).syncState().isSaved()).isFalse();
+    assertRefused(() -> insert(bob, "late"));
+    assertRefused(() -> notes(bob).eraseById("first"));
+    assertRefused(() -> members(bob).inviteOwnDevice(Optional.empty()));
+    assertRefused(() -> members(bob).removeDevice(host.peerId()));
+    assertRefused(() -> members(bob).grant("bob", Role.WRITE, List.of()));
+
+    connect(bob, host);
+    assertThat(database(bob).sync(TIMEOUT).isDelivered()).isTrue();
+    assertThat(database(bob).syncState().isSaved()).isTrue();
+    bob.stop();
+    connect(owner, host);
+    network.settle();
+    assertThat(notes(owner).countDocuments()).isEqualTo(ALL_NOTES + 1);
+    assertReads(owner, photo);
+    assertThat(roleOf(bob, owner)).isEqualTo(roleAfter(call));
+  }
+
+  @Test
+  void signOut_peerConnectsWithoutACallOfSync_writesTheEntry() {
+    TestDevice bob = bobWithOfflineWrites(Role.WRITE);
+    members(bob).signOut();
+
+    network.meet(bob, owner);
+
+    assertThat(notes(owner).countDocuments()).isEqualTo(ALL_NOTES);
+    assertThat(roleOf(bob, owner)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void signOut_attachmentWithoutAHost_waitsOnlyForAPeerThatKeepsAttachments(boolean keeps)
+      throws IOException {
+    TestDevice desktop = network.device("desktop", options -> options.keepsAttachments(keeps));
+    desktop.pleach().join(invite("desktop", Role.READ), "desktop").setName("db");
+    TestDevice bob = member("bob", Role.WRITE);
+    heal();
+    network.disconnectAll();
+    Attachment photo = attach(bob, "photo");
+    members(bob).signOut();
+
+    network.meet(bob, desktop);
+
+    assertThat(roleOf(bob, desktop)).isEmpty();
+    assertNotes(desktop, "first", "photo");
+    assertThat(desktop.pleach().attachments().isLocal(photo)).isEqualTo(keeps);
+    assertThat(database(bob).syncState().isSaved()).isEqualTo(keeps);
+  }
+
+  @Test
+  void signOut_afterSteppingDownAndLeaving_makesAllChanges() {
+    TestDevice bob = bobWithOfflineWrites(Role.ADMIN);
+    run(Call.STEP_DOWN, bob);
+    run(Call.LEAVE, bob);
+    assertRefused(() -> run(Call.STEP_DOWN, bob));
+    run(Call.SIGN_OUT, bob);
+
+    visitHost(bob, owner);
+    assertThat(notes(owner).countDocuments()).isEqualTo(ALL_NOTES);
+    assertThat(members(owner).list())
+        .anyMatch(one -> one.name().equals("bob") && one.role().isEmpty());
+
+    members(owner).grant("bob", Role.WRITE, List.of());
+    heal();
+    assertThat(roleOf(bob, owner)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SIGN_OUT", "LEAVE"})
+  void deleteDatabase_whileTheEntryWaits_deliversTheWritesAndTheEntryFirst(Call call) {
+    TestDevice bob = bobWithOfflineWrites(Role.WRITE);
+    run(call, bob);
+
+    assertThat(bob.pleach().deleteDatabase(database(bob).id(), UnsentChanges.KEEP)).isFalse();
+    restart(bob, host);
+    network.settle();
+
+    assertThat(bob.pleach().pendingRemovals()).isEmpty();
+    bob.stop();
+    visitHost(owner);
+    assertThat(notes(owner).countDocuments()).isEqualTo(ALL_NOTES);
+    assertThat(roleOf(bob, owner)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void signOut_hostRefusesTheWork_writesTheEntryAndIsNotSaved(boolean isAttachment)
+      throws IOException {
+    quotas.put("host", PHOTO_BYTES / 2L);
+    host.restart();
+    addHost();
+    TestDevice bob = member("bob", Role.WRITE);
+    visitHost(owner, bob);
+    if (isAttachment) {
+      attach(bob, "photo");
+    } else {
+      Random random = new Random(1);
+      for (int i = 0; i < OFFLINE_WRITES; i++) {
+        String text = new BigInteger(40_000, random).toString(Character.MAX_RADIX);
+        notes(bob).insertOne(Document.of("_id", "n" + i, "text", text));
+      }
+    }
+    members(bob).signOut();
+
+    visitHost(bob, owner);
+
+    assertThat(roleOf(bob, owner)).isEmpty();
+    assertThat(database(bob).syncState().isSaved()).isFalse();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SIGN_OUT", "LEAVE"})
+  void join_offlineWhileTheEntryWaits_signsInAtOnceAndDeliversTheEarlierWrites(Call call) {
+    Invite next = invite("cat", Role.WRITE);
+    TestDevice tablet = bobWithOfflineWrites(Role.WRITE);
+    run(call, tablet);
+
+    tablet.pleach().join(next, "tablet");
+    assertThat(self(tablet).name()).isEqualTo("cat");
+    insert(tablet, "cat");
+
+    visitHost(tablet, owner);
+    assertThat(notes(owner).countDocuments()).isEqualTo(ALL_NOTES + 1);
+    assertThat(roleOf(tablet, owner)).contains(Role.WRITE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void join_withAnInviteThatArrivesLater_signsInAndDeliversTheEarlierWrites(boolean isRemoved) {
+    TestDevice tablet = bobWithOfflineWrites(Role.WRITE);
+    members(tablet).signOut();
+    Invite next = invite("cat", Role.READ);
+    if (isRemoved) {
+      members(owner).revoke("bob");
+    }
+
+    tablet.pleach().join(next, "tablet");
+    assertThat(members(tablet).joinFailure()).get().asString().contains("reached yet");
+    network.meet(tablet, owner);
+
+    assertThat(self(tablet).name()).isEqualTo("cat");
+    members(owner).acceptWrites("bob");
+    network.settle();
+    assertThat(notes(owner).countDocuments()).isEqualTo(ALL_NOTES);
+  }
+
+  @Test
+  void join_withAnExpiredInvite_doesNotKeepTheEarlierWritesFromBeingDelivered() {
+    Invite expired =
+        members(owner)
+            .invite(InviteTerms.of(Role.WRITE).withExpires(Optional.of(Duration.ofMinutes(1))));
+    TestDevice tablet = bobWithOfflineWrites(Role.WRITE);
+    members(tablet).signOut();
+
+    tablet.pleach().join(expired, "tablet");
+    visitHost(tablet, owner);
+
+    assertThat(notes(owner).countDocuments()).isEqualTo(ALL_NOTES);
+    assertThat(roleOf(tablet, owner)).isEmpty();
+  }
+
+  @Test
+  void recover_whileTheSignOutWaits_makesTheDeviceAnOwner() {
+    TestDevice bob = bobWithOfflineWrites(Role.WRITE);
+    members(bob).signOut();
+
+    Database recovered = bob.pleach().join(created.recoveryInvite(), "bob");
+    visitHost(bob, owner);
+
+    assertThat(recovered.members().self().flatMap(Member::role)).contains(Role.OWNER);
+    assertThat(notes(owner).countDocuments()).isEqualTo(ALL_NOTES);
+  }
+
+  @Test
+  void signOut_onlyOwnerDeviceWithUnsentWrites_isRefusedAtOnce() {
+    addHost();
+    insert(owner, "unsent");
+
+    assertRefused(() -> members(owner).signOut());
+
+    insert(owner, "later");
+  }
+
+  @Test
+  void signOut_otherOwnerHasSignedOutFirst_keepsTheLastOwnerDeviceForGood() {
+    TestDevice bob = bobWithOfflineWrites(Role.OWNER);
+    members(bob).signOut();
+    members(owner).signOut();
+
+    visitHost(owner, bob);
+    assertThat(self(bob).role()).contains(Role.OWNER);
+
+    join("laptop", members(bob).inviteOwnDevice(Optional.empty()), bob);
+    heal();
+    assertThat(self(bob).role()).contains(Role.OWNER);
+  }
+}
