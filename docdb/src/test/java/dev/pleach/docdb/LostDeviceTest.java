@@ -48,6 +48,7 @@ class LostDeviceTest {
 
   @Test
   void onlyDeviceOfOnlyOwner_isRemovedByDeviceThatJoinsWithSavedInvite() {
+    aliceDatabase.members().addRecoveryLink(_ -> {});
     Invite recoveryInvite = aliceDatabase.members().inviteOwnDevice(Optional.empty());
     todos.insertOne(json("{'_id':'before'}"));
     Eventually.contains(bobTodos, json("{'_id':'before'}"));

@@ -304,6 +304,7 @@ class PrivateDatabaseTest {
 
   @Test
   void removeDevice_ownDevice_removesOnlyThatDevice() {
+    aliceDatabase.members().addRecoveryLink(_ -> {});
     Node phone = newNode();
     Database joined =
         phone.pleach().join(aliceDatabase.members().inviteOwnDevice(Optional.empty()));

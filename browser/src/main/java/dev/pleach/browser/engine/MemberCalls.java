@@ -55,7 +55,7 @@ final class MemberCalls {
   }
 
   private Value addRecoveryLink(Arguments in) {
-    ApiBridge.storeRecoveryLink(members(in), Invite.parse(in.string("link")));
+    ApiBridge.storeRecoveryLink(members(in), Invite.parse(in.string("link")), false);
     return CallHandler.noResult();
   }
 

@@ -80,7 +80,8 @@ final class PrivateDatabaseCalls {
     if (!latestTokens.getOrDefault(name, token).equals(token)) {
       return Value.NULL;
     }
-    Founding genesis = new Founding(DatabaseId.of(in.bytes("id")), in.bytes("entry"));
+    Founding genesis =
+        new Founding(DatabaseId.of(in.bytes("id")), in.bytes("entry"), Optional.empty());
     Optional<Database> stored =
         ApiBridge.storePrivateDatabase(pleach, name, genesis, AuthorId.of(in.bytes("author")));
     if (stored.isPresent()) {

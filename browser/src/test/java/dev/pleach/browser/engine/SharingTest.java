@@ -164,6 +164,8 @@ class SharingTest {
     assertThat(alice.call("revokedLocalWrites", "")).isEqualTo("{}");
     assertThat(alice.call("invite", "'role': 'boss'"))
         .startsWith("InvalidArgument: there is no role 'boss': use one of relay, read, write");
+    assertThat(alice.call("inviteOwnDevice", "")).startsWith("NotAllowed: a second owner device");
+    alice.call("addRecoveryLink", "'link': " + alice.call("prepareRecoveryLink", ""));
     assertThat(alice.callForString("inviteOwnDevice", "'validForEver': true"))
         .startsWith("pleach:");
   }

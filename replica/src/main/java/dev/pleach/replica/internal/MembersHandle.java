@@ -1,6 +1,5 @@
 package dev.pleach.replica.internal;
 
-import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
@@ -18,7 +17,6 @@ import dev.pleach.dag.member.internal.MemberState;
 import dev.pleach.dag.member.internal.ReceivedJoin;
 import dev.pleach.port.support.internal.Stages;
 import dev.pleach.replica.NotAllowedException;
-import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.Subscription;
 import dev.pleach.replica.SyncReason;
 import dev.pleach.replica.internal.feature.member.DecisionWriter;
@@ -248,9 +246,15 @@ public final class MembersHandle {
    * Gives the database the recovery key with a secret. The secret is not stored.
    *
    * @param isDryRun true to check only whether this device may add the key
+   * @return true if the one-time key signs the addition, and is deleted with it
    */
-  public CompletionStage<?> addRecoveryKey(InviteSecret secret, boolean isDryRun) {
-    return memberWriter.addRecoveryKey(database, secret, isDryRun);
+  public CompletionStage<Boolean> addRecoveryKey(InviteSecret secret, boolean isDryRun) {
+    return executor.call(() -> memberWriter.addRecoveryKey(logs.log(database), secret, isDryRun));
+  }
+
+  /** Returns true if this device can sign the addition of a recovery key with the one-time key. */
+  public CompletionStage<Boolean> holdsOneTimeKey() {
+    return executor.call(() -> memberWriter.findOneTimeSeed(logs.log(database)).isPresent());
   }
 
   /**
@@ -413,21 +417,12 @@ public final class MembersHandle {
         .thenAccept(_ -> {});
   }
 
-  /** Creates the genesis entry of a new private database that this device owns. */
-  static Founding createGenesisEntry(
-      ReplicaPorts ports,
-      AuthorId author,
-      String name,
-      boolean hasKeyPerCollection,
-      Optional<InviteSecret> recovery) {
-    return MemberEntries.found(
-        ports.keys().peerKey(), author, name, hasKeyPerCollection, recovery, ports.entropy()::fill);
-  }
-
-  /** Writes the genesis entry to the member log. */
-  static CompletionStage<MembersHandle> writeGenesisEntry(
-      Function<DatabaseId, CompletionStage<MembersHandle>> logs, Founding genesis) {
-    return logs.apply(DatabaseId.closed(genesis.database().bytes()))
-        .thenCompose(log -> log.write((_, _) -> List.of(genesis.entry())).thenApply(_ -> log));
+  /** Writes the genesis entry to the member log, and stores the seed of its one-time key. */
+  CompletionStage<MembersHandle> writeGenesis(Founding genesis) {
+    return executor.call(
+        () -> {
+          memberWriter.writeGenesis(database, genesis);
+          return this;
+        });
   }
 }

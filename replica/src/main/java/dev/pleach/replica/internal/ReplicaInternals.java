@@ -185,21 +185,36 @@ public final class ReplicaInternals {
   }
 
   /**
-   * Creates a private database, optionally with a random secret for {@link MembersHandle#recover}.
+   * Creates a private database with a random secret for {@link MembersHandle#recover}, or else with
+   * a one-time key for {@link MembersHandle#addRecoveryKey}.
    */
   public CompletionStage<MembersHandle> createPrivateDatabase(
       String name, boolean hasKeyPerCollection, Optional<InviteSecret> recovery) {
-    return createGenesisEntry(name, hasKeyPerCollection, recovery)
+    return createGenesis(name, hasKeyPerCollection, recovery, recovery.isEmpty())
         .thenCompose(this::writeGenesisEntry);
   }
 
-  /** Computes the first entry and the id of a private database, and stores nothing. */
+  /** Computes the first entry and the id of a database without a one-time key. Stores nothing. */
   public CompletionStage<Founding> createGenesisEntry(
       String name, boolean hasKeyPerCollection, Optional<InviteSecret> recovery) {
+    return createGenesis(name, hasKeyPerCollection, recovery, false);
+  }
+
+  private CompletionStage<Founding> createGenesis(
+      String name,
+      boolean hasKeyPerCollection,
+      Optional<InviteSecret> recovery,
+      boolean hasOneTimeKey) {
     return executor.call(
         () ->
-            MembersHandle.createGenesisEntry(
-                ports, engine.author().id(), name, hasKeyPerCollection, recovery));
+            Founding.create(
+                ports.keys().peerKey(),
+                engine.author().id(),
+                name,
+                hasKeyPerCollection,
+                recovery.map(InviteSecret::bytes),
+                hasOneTimeKey,
+                ports.entropy()::fill));
   }
 
   /**
@@ -207,7 +222,13 @@ public final class ReplicaInternals {
    * author.
    */
   public CompletionStage<MembersHandle> writeGenesisEntry(Founding genesis) {
-    return MembersHandle.writeGenesisEntry(this::members, genesis);
+    return members(DatabaseId.closed(genesis.database().bytes()))
+        .thenCompose(members -> members.writeGenesis(genesis));
+  }
+
+  /** Removes deleted data from the files of the store. Blocks, so not for the engine thread. */
+  public void compactStore() {
+    ports.store().compact();
   }
 
   /**

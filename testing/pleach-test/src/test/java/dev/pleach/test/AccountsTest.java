@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AccountsTest extends MemberFixture {
   @BeforeEach
   void createDatabase() {
-    fill(ApiBridge.createPrivateDatabaseWithKeyPerCollection(owner.pleach(), "owner"));
+    fill(ApiBridge.createRecoverableDatabase(owner.pleach(), "owner", true).database());
   }
 
   private static Invite inviteBob(Database database) {

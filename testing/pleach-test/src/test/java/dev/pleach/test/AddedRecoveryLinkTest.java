@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Database;
-import dev.pleach.docdb.DatabaseOptions;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.RevocationResult;
 import dev.pleach.replica.NotAllowedException;
@@ -25,8 +24,7 @@ class AddedRecoveryLinkTest extends MemberFixture {
   private String shownLink = "";
 
   private TestDevice createWithWriter(boolean hasKeyPerCollection) {
-    DatabaseOptions options = DatabaseOptions.defaults().withKeyPerCollection(hasKeyPerCollection);
-    fill(owner.pleach().privateDatabase("db", options));
+    fill(EarlierDatabases.create(network, owner, "owner", hasKeyPerCollection));
     return add("writer", Role.WRITE);
   }
 

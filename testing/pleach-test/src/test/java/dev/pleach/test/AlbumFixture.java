@@ -65,6 +65,9 @@ abstract class AlbumFixture {
 
   /** Returns an invite for another device of Ann. */
   Invite ownInvite() {
+    if (database(ann).isPrivate() && !database(ann).members().isRecoverable()) {
+      database(ann).members().addRecoveryLink(_ -> {});
+    }
     return database(ann).isPrivate()
         ? database(ann).members().inviteOwnDevice(Optional.empty())
         : database(ann).invite();

@@ -51,6 +51,7 @@ class ArchiveCompletenessTest {
 
   @BeforeEach
   void createCollection() {
+    garden(ann).members().addRecoveryLink(_ -> {});
     garden(ann).createCollection("notes");
   }
 

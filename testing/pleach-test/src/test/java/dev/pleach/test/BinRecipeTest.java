@@ -62,6 +62,8 @@ class BinRecipeTest {
   @BeforeEach
   void shareTwoNotes() {
     Database database = alice.pleach().privateDatabase("notes");
+    database.members().addRecoveryLink(_ -> {});
+
     database.createCollection("notes").insertMany(List.of(HEDGE, SEEDS));
     bob.pleach()
         .join(database.members().invite(InviteTerms.of(Role.WRITE)).link())

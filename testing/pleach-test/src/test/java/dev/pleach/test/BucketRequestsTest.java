@@ -94,6 +94,7 @@ class BucketRequestsTest {
     for (int i = 0; i < collections; i++) {
       database.createCollection("c" + i).insertOne(Document.of("_id", 1, "text", ""));
     }
+    database.members().addRecoveryLink(_ -> {});
     device("bob").pleach().join(database.members().inviteOwnDevice(Optional.empty()));
     network.pass(Duration.ofHours(1));
     requests.clear();

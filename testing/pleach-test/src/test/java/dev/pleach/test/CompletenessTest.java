@@ -141,6 +141,7 @@ class CompletenessTest {
   @Test
   void removeDevice_beforeTheDocumentsArrive_hidesNothing() {
     try (Team team = new Team(true)) {
+      team.database(team.ann).members().addRecoveryLink(_ -> {});
       Invite recovery = team.database(team.ann).members().inviteOwnDevice(Optional.empty());
       TestDevice bob = team.join("bob");
       team.ann.stop();

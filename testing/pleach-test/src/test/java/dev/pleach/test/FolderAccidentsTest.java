@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Database;
+import dev.pleach.docdb.DatabaseOptions;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Invite;
 import dev.pleach.port.NameSystem.Named;
@@ -70,7 +71,10 @@ class FolderAccidentsTest {
   private Invite createAlone(boolean isPrivate) {
     ann = device("ann");
     Database database =
-        isPrivate ? ann.pleach().privateDatabase("notes") : ApiBridge.createDatabase(ann.pleach());
+        isPrivate
+            ? ann.pleach()
+                .privateDatabase("notes", DatabaseOptions.defaults().withRecoveryLink(_ -> {}))
+            : ApiBridge.createDatabase(ann.pleach());
     database.createCollection("notes");
     Invite invite =
         isPrivate ? database.members().inviteOwnDevice(Optional.empty()) : database.invite();

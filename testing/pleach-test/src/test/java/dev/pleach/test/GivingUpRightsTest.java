@@ -36,7 +36,7 @@ class GivingUpRightsTest extends MemberFixture {
 
   @BeforeEach
   void createDatabase() {
-    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
+    fill(ApiBridge.createRecoverableDatabase(owner.pleach(), "owner").database());
     relay = network.device("relay");
     relay.pleach().join(invite("relay", Role.RELAY));
   }

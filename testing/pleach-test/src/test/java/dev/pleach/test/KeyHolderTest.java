@@ -58,6 +58,12 @@ class KeyHolderTest {
     return diary;
   }
 
+  /** Only a database of an earlier release gets a second owner device without a recovery link. */
+  private Database createEarlierDiary() {
+    EarlierDatabases.create(network, phone, "", false).setName("diary");
+    return createHostedDiary();
+  }
+
   private Database createHostedDiary() {
     return createDiary(DatabaseOptions.defaults(), true);
   }
@@ -113,8 +119,15 @@ class KeyHolderTest {
   }
 
   @Test
+  void syncState_addedRecoveryLink_isSaved() {
+    createHostedDiary().members().addRecoveryLink(_ -> {});
+
+    assertSaved();
+  }
+
+  @Test
   void syncState_openInvites_areNoKeyHolders() {
-    createHostedDiary().members().inviteOwnDevice(Optional.empty());
+    createEarlierDiary().members().inviteOwnDevice(Optional.empty());
     invite(Role.ADMIN);
 
     assertLacksKeyHolder();
@@ -152,7 +165,7 @@ class KeyHolderTest {
   @Test
   void syncState_otherDevice_isSavedUntilTheDeviceSignsOut() {
     Database laptop =
-        addDevice(createHostedDiary().members().inviteOwnDevice(Optional.empty()).link());
+        addDevice(createEarlierDiary().members().inviteOwnDevice(Optional.empty()).link());
     assertSaved();
 
     laptop.members().signOut();

@@ -3,7 +3,6 @@ package dev.pleach.test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.member.Role;
-import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Invite;
 import dev.pleach.port.PeerId;
 import java.io.ByteArrayInputStream;
@@ -23,7 +22,7 @@ class RecoveryWithoutLinkTest extends MemberFixture {
 
   @BeforeEach
   void createDatabase() {
-    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "Alice"));
+    fill(EarlierDatabases.create(network, owner, "Alice", false));
     writer = add("writer", Role.WRITE);
   }
 

@@ -45,7 +45,7 @@ class RoleTableTest extends MemberFixture {
   @ParameterizedTest
   @MethodSource("parties")
   void operations_ofParty_matchTheTable(String party) throws IOException {
-    fill(ApiBridge.createPrivateDatabaseWithKeyPerCollection(owner.pleach(), "founder"));
+    fill(ApiBridge.createRecoverableDatabase(owner.pleach(), "founder", true).database());
     database(owner).createCollection("granted").insertOne(Document.of("_id", "first"));
     database(owner).createCollection("dropped");
     invite("guest", Role.READ);

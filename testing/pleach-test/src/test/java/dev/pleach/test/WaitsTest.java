@@ -291,6 +291,7 @@ class WaitsTest {
       try (Team team = new Team(true)) {
         TestDevice bob = team.join("bob");
         TestDevice phone = team.network.device("phone");
+        team.database(team.ann).members().addRecoveryLink(_ -> {});
         phone.pleach().join(team.database(team.ann).members().inviteOwnDevice(Optional.empty()));
         team.network.meet(phone, team.ann, frames);
         team.network.disconnectAll();

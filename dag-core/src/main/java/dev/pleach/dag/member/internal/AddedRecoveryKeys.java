@@ -1,5 +1,6 @@
 package dev.pleach.dag.member.internal;
 
+import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.member.Role;
 import java.util.Optional;
@@ -12,14 +13,45 @@ import java.util.stream.Stream;
 public final class AddedRecoveryKeys {
   private AddedRecoveryKeys() {}
 
+  /** Returns the message that the one-time key signs. */
+  static byte[] signedBytes(DatabaseId database, Entry.RecoveryKey key) {
+    return DeviceCertificate.signedBytes(
+        "pleach recovery key 1", database, key.key().bytes(), key.point());
+  }
+
+  /** Returns true if a device could add a recovery key now with the one-time key. */
+  public static boolean acceptsOneTimeKey(MemberState state, PublicKey device) {
+    return !state.hasRecoveryKey()
+        && Authorization.find(state, device, Role.OWNER)
+            .flatMap(AddedRecoveryKeys::oneTimeKeyOf)
+            .isPresent();
+  }
+
+  private static Optional<PublicKey> oneTimeKeyOf(Authorization author) {
+    return author.deviceSince().entry() instanceof Entry.Genesis begin
+        ? begin.oneTimeKey()
+        : Optional.empty();
+  }
+
   /** Returns the reason why the addition by an owner device is invalid, or empty. */
   static Optional<String> validate(
-      MemberState before, Authorization author, Entry.AddRecoveryKey addition) {
+      DatabaseId database,
+      MemberState before,
+      Authorization author,
+      Entry.AddRecoveryKey addition) {
     if (before.hasRecoveryKey()) {
       return Optional.of("the database already has a recovery link, which cannot be replaced");
     }
     if (!AgreementKey.isUsable(addition.key().point())) {
       return Optional.of("the X25519 key of the recovery link cannot be used for encryption");
+    }
+    if (addition.proof().isPresent()) {
+      byte[] message = signedBytes(database, addition.key());
+      return oneTimeKeyOf(author)
+              .filter(key -> key.verifies(message, addition.proof().orElseThrow()))
+              .isPresent()
+          ? Optional.empty()
+          : Optional.of("not signed by the one-time key of the first device");
     }
     for (PublicKey owner : before.ownerDevices()) {
       if (Authorization.find(before, owner, Role.OWNER).orElseThrow().isSeniorTo(author)) {

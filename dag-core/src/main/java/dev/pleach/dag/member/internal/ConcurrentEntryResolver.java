@@ -87,17 +87,26 @@ final class ConcurrentEntryResolver implements CausalContext {
 
   /**
    * Keeps at most one of the added recovery keys, and voids all entries with a rank from another
-   * key. Ranks come from the key, so they must not decide about the key.
+   * key. Ranks come from the key, so they must not decide about the key. A signed addition beats
+   * all others.
    */
   private void chooseRecoveryKey(Function<EntryNode, MemberState> after) {
     applyRevocations(after, false);
+    List<EntryNode> additions =
+        nodes.stream().filter(node -> node.entry() instanceof Entry.AddRecoveryKey).toList();
     addedKey =
-        nodes.stream()
-            .filter(node -> node.entry() instanceof Entry.AddRecoveryKey && takesEffect(node))
-            .min(Authorization::compareBySeniority)
+        additions.stream()
+            .filter(node -> !node.isUnsignedAddition())
+            .findFirst()
+            .or(
+                () ->
+                    additions.stream()
+                        .filter(this::takesEffect)
+                        .min(Authorization::compareBySeniority))
             .flatMap(node -> after.apply(node).recovery());
     invalidated.clear();
     invalidatedByDecision.clear();
+    // Keys are compared instead of entries, because a thief can copy an addition.
     Optional<PublicKey> valid = addedKey.map(one -> one.key().key());
     for (EntryNode node : nodes) {
       if (RecoveryPrecedence.rankOf(node) > 0

@@ -15,13 +15,16 @@ import java.util.SortedSet;
 sealed interface Entry {
   /**
    * The genesis entry, which creates the database with its first member and its first content key.
+   *
+   * @param oneTimeKey the key that may sign the addition of a recovery key, if the entry has none
    */
   record Genesis(
       boolean hasKeyPerCollection,
       DeviceCertificate certificate,
       SealedName name,
       WrappedKey wrappedKey,
-      Optional<RecoveryKey> recoveryKey)
+      Optional<RecoveryKey> recoveryKey,
+      Optional<PublicKey> oneTimeKey)
       implements Entry {}
 
   /** The Ed25519 key and the X25519 key that are derived from the secret of a recovery link. */
@@ -31,8 +34,12 @@ sealed interface Entry {
     }
   }
 
-  /** Gives a database its recovery key. A key entry of the same commit wraps the content key. */
-  record AddRecoveryKey(RecoveryKey key) implements Entry {}
+  /**
+   * Gives a database its recovery key. A key entry of the same commit wraps the content key.
+   *
+   * @param proof the signature of the one-time key, if the author has held that key
+   */
+  record AddRecoveryKey(RecoveryKey key, Optional<Signature> proof) implements Entry {}
 
   /**
    * Makes a device the owner device with the highest rank.

@@ -47,6 +47,9 @@ final class EntryCodec {
   private static final int JOIN_AGAIN = 17;
   private static final int JOIN_REPLACING = 18;
   private static final int ADD_RECOVERY_KEY = 19;
+  private static final int ADD_SIGNED_RECOVERY_KEY = 20;
+  private static final int GENESIS_ONE_TIME_KEY = 21;
+  private static final int GENESIS_ONE_TIME_KEY_PER_COLLECTION = 22;
 
   private static final int FORMER_KEY_BYTES =
       ContentKey.ID_BYTES + SivCipher.IV_BYTES + ContentKey.BYTES;
@@ -67,16 +70,20 @@ final class EntryCodec {
 
   private static Entry read(CborReader in) {
     in.startList();
-    int kind = (int) in.int64("kind of entry", 0, ADD_RECOVERY_KEY);
+    int kind = (int) in.int64("kind of entry", 0, GENESIS_ONE_TIME_KEY_PER_COLLECTION);
     Entry entry =
         switch (kind) {
           case GENESIS,
               GENESIS_KEY_PER_COLLECTION,
               GENESIS_RECOVERABLE,
-              GENESIS_RECOVERABLE_KEY_PER_COLLECTION ->
+              GENESIS_RECOVERABLE_KEY_PER_COLLECTION,
+              GENESIS_ONE_TIME_KEY,
+              GENESIS_ONE_TIME_KEY_PER_COLLECTION ->
               readGenesis(in, kind);
           case RECOVER -> readRecovery(in);
-          case ADD_RECOVERY_KEY -> new Entry.AddRecoveryKey(recoveryKey(in));
+          case ADD_RECOVERY_KEY -> new Entry.AddRecoveryKey(recoveryKey(in), Optional.empty());
+          case ADD_SIGNED_RECOVERY_KEY ->
+              new Entry.AddRecoveryKey(recoveryKey(in), Optional.of(proof(in)));
           case INVITE -> invite(in);
           case INVITE_DEVICE, INVITE_DEVICE_REUSABLE ->
               new Entry.InviteDevice(
@@ -88,7 +95,7 @@ final class EntryCodec {
           case JOIN, JOIN_AGAIN, JOIN_REPLACING -> {
             List<Cid> replaced = kind == JOIN_REPLACING ? readBlockCids(in) : List.of();
             Cid invite = readBlockCid(in);
-            Signature proof = Signature.of(in.bytesOf("proof", Signature.BYTES));
+            Signature proof = proof(in);
             DeviceCertificate certificate = readCertificate(in);
             yield new Entry.Join(
                 kind == JOIN_AGAIN,
@@ -116,33 +123,42 @@ final class EntryCodec {
 
   private static Entry readGenesis(CborReader in, int kind) {
     DeviceCertificate certificate = readCertificate(in);
+    boolean hasOneTimeKey = kind >= GENESIS_ONE_TIME_KEY;
     return new Entry.Genesis(
-        kind == GENESIS_KEY_PER_COLLECTION || kind == GENESIS_RECOVERABLE_KEY_PER_COLLECTION,
+        kind == GENESIS_KEY_PER_COLLECTION
+            || kind == GENESIS_RECOVERABLE_KEY_PER_COLLECTION
+            || kind == GENESIS_ONE_TIME_KEY_PER_COLLECTION,
         certificate,
         name(in, certificate.device()),
         readWrappedKey(in),
-        kind < GENESIS_RECOVERABLE ? Optional.empty() : Optional.of(recoveryKey(in)));
+        kind < GENESIS_RECOVERABLE || hasOneTimeKey
+            ? Optional.empty()
+            : Optional.of(recoveryKey(in)),
+        hasOneTimeKey ? Optional.of(publicKey(in)) : Optional.empty());
   }
 
   private static Entry.RecoveryKey recoveryKey(CborReader in) {
     return new Entry.RecoveryKey(publicKey(in), point(in));
   }
 
+  private static Signature proof(CborReader in) {
+    return Signature.of(in.bytesOf("proof", Signature.BYTES));
+  }
+
   private static void writeGenesis(CborWriter out, Entry.Genesis begin) {
+    boolean perCollection = begin.hasKeyPerCollection();
     if (begin.recoveryKey().isPresent()) {
-      start(
-          out,
-          begin.hasKeyPerCollection()
-              ? GENESIS_RECOVERABLE_KEY_PER_COLLECTION
-              : GENESIS_RECOVERABLE,
-          5);
+      start(out, perCollection ? GENESIS_RECOVERABLE_KEY_PER_COLLECTION : GENESIS_RECOVERABLE, 5);
+    } else if (begin.oneTimeKey().isPresent()) {
+      start(out, perCollection ? GENESIS_ONE_TIME_KEY_PER_COLLECTION : GENESIS_ONE_TIME_KEY, 4);
     } else {
-      start(out, begin.hasKeyPerCollection() ? GENESIS_KEY_PER_COLLECTION : GENESIS, 3);
+      start(out, perCollection ? GENESIS_KEY_PER_COLLECTION : GENESIS, 3);
     }
     out.bytes(begin.certificate().bytes())
         .bytes(begin.name().bytes())
         .bytes(begin.wrappedKey().bytes());
     begin.recoveryKey().ifPresent(key -> out.bytes(key.key().bytes()).bytes(key.point()));
+    begin.oneTimeKey().ifPresent(key -> out.bytes(key.bytes()));
   }
 
   private static Entry readRecovery(CborReader in) {
@@ -153,7 +169,7 @@ final class EntryCodec {
     } else {
       member = Optional.of(readBlockCid(in));
     }
-    Signature proof = Signature.of(in.bytesOf("proof", Signature.BYTES));
+    Signature proof = proof(in);
     DeviceCertificate certificate = readCertificate(in);
     return new Entry.Recover(
         generation, member, proof, certificate, name(in, certificate.device()), readWrappedKey(in));
@@ -179,10 +195,12 @@ final class EntryCodec {
     switch (entry) {
       case Entry.Genesis begin -> writeGenesis(out, begin);
       case Entry.Recover recovery -> writeRecovery(out, recovery);
-      case Entry.AddRecoveryKey addition ->
-          start(out, ADD_RECOVERY_KEY, 2)
-              .bytes(addition.key().key().bytes())
-              .bytes(addition.key().point());
+      case Entry.AddRecoveryKey addition -> {
+        boolean isSigned = addition.proof().isPresent();
+        start(out, isSigned ? ADD_SIGNED_RECOVERY_KEY : ADD_RECOVERY_KEY, isSigned ? 3 : 2);
+        out.bytes(addition.key().key().bytes()).bytes(addition.key().point());
+        addition.proof().ifPresent(proof -> out.bytes(proof.bytes()));
+      }
       case Entry.Invite invite -> {
         start(out, INVITE, 7).int64(invite.role().ordinal());
         scopes(out, invite.scopes());

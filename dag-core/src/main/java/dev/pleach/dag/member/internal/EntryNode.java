@@ -77,6 +77,11 @@ record EntryNode(
     return entry instanceof Entry.RemoveDevice removal && removal.cutoff().has(CutoffMarker.FINAL);
   }
 
+  /** Returns true for the addition of a recovery key without a signature of the one-time key. */
+  boolean isUnsignedAddition() {
+    return entry instanceof Entry.AddRecoveryKey addition && addition.proof().isEmpty();
+  }
+
   /** Returns true for a join that ends or replaces the earlier sign-ins of its device. */
   boolean endsEarlierSignIns() {
     return entry instanceof Entry.Join join && (join.isRepeated() || !join.replaced().isEmpty());

@@ -48,7 +48,7 @@ final class EntryValidator {
       case Entry.Join join -> checkJoin(join);
       case Entry.Recover recovery -> checkRecovery(recovery);
       case Entry.AddRecoveryKey addition ->
-          authorize(entry, actor -> AddedRecoveryKeys.validate(before, actor, addition));
+          authorize(entry, actor -> AddedRecoveryKeys.validate(database, before, actor, addition));
       case Entry.Author binding -> checkAuthorBinding(binding.certificate());
       case Entry.Invite invite ->
           authorize(

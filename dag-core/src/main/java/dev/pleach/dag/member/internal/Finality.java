@@ -69,9 +69,7 @@ public final class Finality {
   /** Returns true if one of some devices can backdate an entry that voids the recovery key. */
   private boolean canVoidRecoveryKey(List<PublicKey> devices) {
     Optional<EntryNode> origin =
-        now.recovery()
-            .map(Recovery::origin)
-            .filter(one -> one.entry() instanceof Entry.AddRecoveryKey);
+        now.recovery().map(Recovery::origin).filter(EntryNode::isUnsignedAddition);
     Finality withoutRanks = new Finality(log, caller, origin);
     return origin.isPresent()
         && devices.stream()

@@ -7,7 +7,6 @@ import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.SigningKey;
-import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.dag.member.Role;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,66 +64,18 @@ public final class MemberEntries {
   }
 
   /**
-   * Creates the genesis entry of a private database whose only member is an owner with this device.
+   * Creates the entry that adds a recovery key. Call {@link #newKey} afterwards.
    *
-   * @param name the member's name, at most {@link SealedName#NAME_BYTES_MAX} bytes
-   * @param random fills an array with cryptographically secure random bytes
+   * @param oneTimeSeed the seed of the one-time key, which then signs the entry
    */
-  public static Founding found(
-      SigningKey peerKey, AuthorId author, String name, Consumer<byte[]> random) {
-    return found(peerKey, author, name, false, random);
-  }
-
-  /**
-   * Creates the genesis entry of a private database, optionally with a key per collection.
-   * Otherwise behaves like {@link #found(SigningKey, AuthorId, String, Consumer)}.
-   *
-   * @param hasKeyPerCollection whether each collection is encrypted with its own key; this cannot
-   *     be changed later
-   */
-  public static Founding found(
-      SigningKey peerKey,
-      AuthorId author,
-      String name,
-      boolean hasKeyPerCollection,
-      Consumer<byte[]> random) {
-    return found(peerKey, author, name, hasKeyPerCollection, Optional.empty(), random);
-  }
-
-  /**
-   * Creates the genesis entry of a private database, optionally with a recovery key.
-   *
-   * @param recovery the secret for {@link #recover}; the entry contains only its public keys
-   */
-  public static Founding found(
-      SigningKey peerKey,
-      AuthorId author,
-      String name,
-      boolean hasKeyPerCollection,
-      Optional<InviteSecret> recovery,
-      Consumer<byte[]> random) {
-    Optional<Entry.RecoveryKey> recoveryKey =
-        recovery.map(InviteSecret::bytes).map(Entry.RecoveryKey::ofSeed);
-    ContentKey key = newContentKey(random);
-    DeviceCertificate certificate =
-        DeviceCertificate.sign(DeviceCertificate.NO_DATABASE, peerKey, author);
-    List<byte[]> points = new ArrayList<>(List.of(certificate.point()));
-    recoveryKey.ifPresent(one -> points.add(one.point()));
-    byte[] entry =
-        EntryCodec.encode(
-            new Entry.Genesis(
-                hasKeyPerCollection,
-                certificate,
-                SealedName.encrypt(key, certificate.device(), name),
-                WrappedKey.wrap(DeviceCertificate.NO_DATABASE, key, points, random),
-                recoveryKey));
-    return new Founding(MemberLog.databaseIdOf(entry), entry);
-  }
-
-  /** Creates the entry that adds a recovery key. Call {@link #newKey} afterwards. */
-  public byte[] addRecoveryKey(MemberState state, byte[] recoverySeed) {
+  public byte[] addRecoveryKey(
+      MemberState state, byte[] recoverySeed, Optional<byte[]> oneTimeSeed) {
+    Entry.RecoveryKey key = Entry.RecoveryKey.ofSeed(recoverySeed);
+    byte[] message = AddedRecoveryKeys.signedBytes(database, key);
     return validateAndEncode(
-        state, new Entry.AddRecoveryKey(Entry.RecoveryKey.ofSeed(recoverySeed)));
+        state,
+        new Entry.AddRecoveryKey(
+            key, oneTimeSeed.map(seed -> SigningKey.ofSeed(seed).sign(message))));
   }
 
   /**
@@ -586,7 +537,7 @@ public final class MemberEntries {
         .orElse(WrappedKey.NONE);
   }
 
-  private static ContentKey newContentKey(Consumer<byte[]> random) {
+  static ContentKey newContentKey(Consumer<byte[]> random) {
     byte[] secret = new byte[ContentKey.BYTES];
     random.accept(secret);
     return new ContentKey(secret);

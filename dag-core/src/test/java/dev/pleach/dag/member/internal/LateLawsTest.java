@@ -46,38 +46,52 @@ class LateLawsTest {
   @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = SENIOR_THIEF)
   @Tag("long")
   void addition_threeStepsOfJuniorThief_ownerWins(Setting setting) {
-    assertOwnerWins(setting, 3);
+    assertOwnerWins(setting, false, 3);
   }
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = SENIOR_THIEF)
   @Tag("extended")
   void addition_fourStepsOfJuniorThief_ownerWins(Setting setting) {
-    assertOwnerWins(setting, 4);
+    assertOwnerWins(setting, false, 4);
   }
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = SENIOR_THIEF)
   @Tag("long")
   void addition_seniorThief_removalIsNotFinal(Setting setting) {
-    LateLinkHistories histories = historiesOf(setting);
+    LateLinkHistories histories = historiesOf(setting, false);
 
     assertThat(limitOfRemoval(histories, setting)).contains(FinalityLimit.LATE_RECOVERY_KEY);
     assertThat(findLosses(histories, setting, 2)).isNotEmpty();
   }
 
-  private static void assertOwnerWins(Setting setting, int stepsMax) {
-    LateLinkHistories histories = historiesOf(setting);
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = ".*WITHOUT_LINK.*")
+  @Tag("long")
+  void signedAddition_threeStepsOfAnyThief_ownerWins(Setting setting) {
+    assertOwnerWins(setting, true, 3);
+  }
 
-    // Each removal of the phone covers its backup, but the phone itself is not stolen then.
-    if (setting.stolen != Party.RESTORED) {
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = ".*WITHOUT_LINK.*")
+  @Tag("extended")
+  void signedAddition_fourStepsOfAnyThief_ownerWins(Setting setting) {
+    assertOwnerWins(setting, true, 4);
+  }
+
+  private static void assertOwnerWins(Setting setting, boolean isSigned, int stepsMax) {
+    LateLinkHistories histories = historiesOf(setting, isSigned);
+
+    // The removal of the phone covers its backup, but the phone could void an unsigned link.
+    if (isSigned || setting.stolen != Party.RESTORED) {
       assertThat(limitOfRemoval(histories, setting)).isEmpty();
     }
     assertThat(findLosses(histories, setting, stepsMax)).isEmpty();
   }
 
-  private static LateLinkHistories historiesOf(Setting setting) {
-    return new LateLinkHistories(setting.phone, setting.hasLink, setting.stolen);
+  private static LateLinkHistories historiesOf(Setting setting, boolean isSigned) {
+    return new LateLinkHistories(setting.phone, setting.hasLink, isSigned, setting.stolen);
   }
 
   private static Optional<FinalityLimit> limitOfRemoval(

@@ -89,10 +89,18 @@ final class LateLinkHistories {
    * Writes the history of the owner.
    *
    * @param hasLink whether the most senior device adds a link, with which a replacement recovers
+   * @param isSigned whether the phone signs that link with the one-time key, while it is active
    */
-  LateLinkHistories(Phone phone, boolean hasLink, Party stolen) {
+  LateLinkHistories(Phone phone, boolean hasLink, boolean isSigned, Party stolen) {
     Founding founding =
-        MemberEntries.found(Party.PHONE.peerKey(), Party.PHONE.author(), "", random::nextBytes);
+        Founding.create(
+            Party.PHONE.peerKey(),
+            Party.PHONE.author(),
+            "",
+            false,
+            Optional.empty(),
+            isSigned,
+            random::nextBytes);
     log = new MemberLog(founding.database());
     List<Block> genesis = append(Party.PHONE, List.of(), _ -> founding.entry());
     List<Block> at =
@@ -102,6 +110,9 @@ final class LateLinkHistories {
     }
     at = addDevice(Party.PHONE, Party.TABLET, addDevice(Party.PHONE, Party.LAPTOP, at));
     positions.put("before the link", at.getFirst());
+    if (isSigned) {
+      at = addOwnersLink(Party.PHONE, founding.oneTimeSeed(), stolen, at);
+    }
     at =
         switch (phone) {
           case ACTIVE -> at;
@@ -112,16 +123,19 @@ final class LateLinkHistories {
     honest = hasLink ? Party.REPLACEMENT : senior;
     defineActions(stolen, senior, genesis.getFirst().cid());
     if (hasLink) {
-      at = addOwnersLink(senior, stolen, at);
-      at = recover(honest, PAPER, at);
+      at =
+          recover(
+              honest, PAPER, isSigned ? at : addOwnersLink(senior, Optional.empty(), stolen, at));
     }
     // The removal of the phone also cancels its backup.
     end = remove(honest, stolen == Party.RESTORED ? Party.PHONE : stolen, at).getFirst();
     positions.put("at the end", end);
   }
 
-  private List<Block> addOwnersLink(Party author, Party stolen, List<Block> at) {
-    List<Block> added = addLink(author, PAPER, at);
+  private List<Block> addOwnersLink(
+      Party author, Optional<byte[]> oneTimeSeed, Party stolen, List<Block> at) {
+    List<Block> added =
+        append(author, at, state -> entries(author).addRecoveryKey(state, PAPER, oneTimeSeed));
     byte[] payload = added.getFirst().payload();
     positions.put("after the link", added.getFirst());
     actions.put(
@@ -228,7 +242,8 @@ final class LateLinkHistories {
   }
 
   private List<Block> addLink(Party party, byte[] secret, List<Block> at) {
-    return append(party, at, state -> entries(party).addRecoveryKey(state, secret));
+    return append(
+        party, at, state -> entries(party).addRecoveryKey(state, secret, Optional.empty()));
   }
 
   private List<Block> recover(Party party, byte[] secret, List<Block> at) {

@@ -66,8 +66,14 @@ final class TestDevice {
     SigningKey peerKey = key("peer " + name);
     AuthorId author = AuthorId.of(key("author " + name).publicKey());
     Founding genesis =
-        MemberEntries.found(
-            peerKey, author, name, hasKeyPerCollection, new Random(name.hashCode())::nextBytes);
+        Founding.create(
+            peerKey,
+            author,
+            name,
+            hasKeyPerCollection,
+            Optional.empty(),
+            false,
+            new Random(name.hashCode())::nextBytes);
     TestDevice device = new TestDevice(name, name, genesis.database());
     device.write(genesis.entry());
     return device;

@@ -115,7 +115,9 @@ enum Feature {
    */
   THEFT,
   /** Lets subscribers scan the private host. Needs {@link #SCANS}. */
-  HOST_SCANS;
+  HOST_SCANS,
+  /** The owner adds the recovery link after the first members have joined. */
+  LATE_LINK;
 
   /** The features that a scenario with scans needs. */
   static final Set<Feature> SCANS = EnumSet.of(HOST_SCANS, SUBSCRIPTIONS, PRIVATE_HOST);

@@ -86,7 +86,8 @@ class ModelTest {
                 .boxed()
                 .flatMap(seed -> pairsOf(Scenario.draw(seed).features()).stream())
                 .collect(Collectors.toSet()))
-        .isEqualTo(pairsOf(EnumSet.allOf(Feature.class)));
+        // A late link changes only the setup of a recovery, so ShortScenariosTest suffices.
+        .isEqualTo(pairsOf(EnumSet.complementOf(EnumSet.of(Feature.LATE_LINK))));
   }
 
   @Test

@@ -39,6 +39,9 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
   /** Lower seeds never draw {@link Feature#HOST_SCANS}. */
   static final int FIRST_SEED_WITH_SCANS = 27_000;
 
+  /** Lower seeds never draw {@link Feature#LATE_LINK}. */
+  static final int FIRST_SEED_WITH_LATE_LINKS = 30_000;
+
   private static final double ACCOUNTS_SHARE = 0.25;
   private static final double JOINS_SHARE = 0.2;
   private static final double STORAGE_SHARE = 0.2;
@@ -87,6 +90,7 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
                     one != Feature.STORED_RULES
                         && one != Feature.HOST_LOSS
                         && one != Feature.THEFT
+                        && one != Feature.LATE_LINK
                         && one != Feature.HOST_SCANS
                         && !Feature.ACCOUNTS.contains(one)
                         && !Feature.JOINS.contains(one)
@@ -135,6 +139,11 @@ record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
         && !features.contains(Feature.SEQUENTIAL)
         && random.chance(SCANS_SHARE)) {
       features.addAll(scanFeaturesOf(seed));
+    }
+    if (seed >= FIRST_SEED_WITH_LATE_LINKS
+        && features.contains(Feature.RECOVERY)
+        && random.chance(0.5)) {
+      features.add(Feature.LATE_LINK);
     }
     return features;
   }

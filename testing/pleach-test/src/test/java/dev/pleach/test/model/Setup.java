@@ -6,8 +6,10 @@ import dev.pleach.docdb.ApiBridge.RecoverableDatabase;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.HostTerms;
+import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Pleach;
+import dev.pleach.test.EarlierDatabases;
 import dev.pleach.test.TestDevice;
 import java.math.BigDecimal;
 import java.util.List;
@@ -26,7 +28,7 @@ final class Setup {
 
   static void perform(Run run) {
     TestDevice first = run.newDevice(Run.OWNER);
-    Database database = create(run, first.pleach());
+    Database database = create(run, first);
     run.lastWriter = run.add(first, database.id(), Role.OWNER);
     run.signIns.addFounder(run.owner());
     run.recorder.setDatabase(database.id());
@@ -60,6 +62,12 @@ final class Setup {
               .map(TestDevice::snapshot);
       database.hostAt(startHosting(run.host(), quota), Run.OWNER);
     }
+    if (addsLink(run)) {
+      run.network.settle();
+      database
+          .members()
+          .addRecoveryLink(link -> run.model.recoveryLink = Optional.of(Invite.parse(link)));
+    }
     run.network.settle();
     if (run.has(Feature.THEFT)) {
       Theft.addVictim(run, Theft.Victim.draw(run.randomFor("victim")));
@@ -73,6 +81,10 @@ final class Setup {
     run.model.revertible.clear();
   }
 
+  private static boolean addsLink(Run run) {
+    return run.has(Feature.RECOVERY) && run.has(Feature.LATE_LINK);
+  }
+
   /** Returns the address of the host. */
   static String startHosting(TestDevice host, long quota) {
     HostTerms terms =
@@ -81,19 +93,25 @@ final class Setup {
     return host.onStart(pleach -> pleach.hostFor(terms)).address().text();
   }
 
-  private static Database create(Run run, Pleach pleach) {
+  private static Database create(Run run, TestDevice device) {
+    Pleach pleach = device.pleach();
     boolean hasKeyPerCollection = run.has(Feature.THEFT) && run.randomFor("keys").chance(0.3);
-    if (run.has(Feature.RECOVERY)) {
+    if (addsLink(run)) {
+      // Without the one-time key, the link would not outrank a thief of the first device.
+      if (run.has(Feature.THEFT) || run.randomFor("one-time key").chance(0.5)) {
+        return hasKeyPerCollection
+            ? ApiBridge.createPrivateDatabaseWithKeyPerCollection(pleach, Run.OWNER)
+            : ApiBridge.createPrivateDatabase(pleach, Run.OWNER);
+      }
+    } else if (run.has(Feature.RECOVERY)) {
       RecoverableDatabase created =
           ApiBridge.createRecoverableDatabase(pleach, Run.OWNER, hasKeyPerCollection);
       run.model.recoveryLink = Optional.of(created.recoveryInvite());
       return created.database();
     }
-    if (hasKeyPerCollection) {
-      return ApiBridge.createPrivateDatabaseWithKeyPerCollection(pleach, Run.OWNER);
-    }
-    return run.isPrivate()
-        ? ApiBridge.createPrivateDatabase(pleach, Run.OWNER)
+    // The owner may add devices without a link only to a database of an earlier release.
+    return run.isPrivate() || hasKeyPerCollection
+        ? EarlierDatabases.create(run.network, device, Run.OWNER, hasKeyPerCollection)
         : ApiBridge.createDatabase(pleach);
   }
 

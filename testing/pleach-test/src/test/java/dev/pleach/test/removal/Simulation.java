@@ -13,6 +13,7 @@ import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.simulator.SeededRandom;
+import dev.pleach.test.EarlierDatabases;
 import dev.pleach.test.NetworkInspector;
 import dev.pleach.test.ScenarioFailure;
 import dev.pleach.test.TestDevice;
@@ -69,7 +70,7 @@ final class Simulation {
     Pleach pleach = first.pleach();
     Database database =
         isPrivate
-            ? ApiBridge.createPrivateDatabase(pleach, "owner")
+            ? EarlierDatabases.create(network, first, "owner", false)
             : ApiBridge.createDatabase(pleach);
     databaseId = database.id();
     add(first, true);

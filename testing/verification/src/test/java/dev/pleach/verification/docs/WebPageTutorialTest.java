@@ -119,6 +119,7 @@ class WebPageTutorialTest {
       Database database = application.privateDatabase("garden");
       Collection todos = database.createCollection("todos");
       todos.insertOne(Document.of("_id", "hedge", "title", "from Java"));
+      database.members().addRecoveryLink(_ -> {});
       createPage(shell, database.members().inviteOwnDevice(Optional.of(Duration.ofDays(7))).link());
       addEditor();
       String url = shell.start("cd list && npm run dev").awaitMatch("(http://localhost:\\d+/)");

@@ -34,7 +34,8 @@ final class FuzzedMemberLog {
 
   private FuzzedMemberLog() {
     Random random = new Random(1);
-    Founding genesis = MemberEntries.found(KEY, OWNER, "owner", random::nextBytes);
+    Founding genesis =
+        Founding.create(KEY, OWNER, "owner", false, Optional.empty(), false, random::nextBytes);
     log = new MemberLog(genesis.database());
     entries = new MemberEntries(genesis.database(), KEY, OWNER, keys, random::nextBytes);
     head = block(List.of(), genesis.entry());
