@@ -195,6 +195,19 @@ public final class Reversible {
   }
 
   /**
+   * Returns true if this edit has only undone a delete that a concurrent edit had overridden.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public boolean isRedundantOverride() {
+    return written != null
+        && written.previous != null
+        && DeleteOverride.isOverride(written.previous.payload)
+        && !changesValue();
+  }
+
+  /**
    * Returns true if the {@linkplain #joined combination} with the next edit would include a delete
    * of the original document, or the undo of a delete. Only a separate delete is undone without a
    * copy.

@@ -15,7 +15,7 @@ public enum UndoResult {
   PARTLY_REVERTED,
 
   /**
-   * The step was discarded and nothing was written, because erasures or the changes of other
+   * The step was discarded and no document has changed, because erasures or the changes of other
    * devices had left nothing to revert. A step with a transaction has this result if that applies
    * to any of its documents.
    */

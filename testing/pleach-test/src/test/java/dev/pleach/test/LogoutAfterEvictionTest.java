@@ -173,11 +173,8 @@ class LogoutAfterEvictionTest extends AlbumFixture {
   @Test
   void logout_lastTwoHoldersAtOnce_deletesNeitherCopy() {
     evictOnOwner("notes");
-    List.of(bob, cat).forEach(device -> device.pleach().sync(TIMEOUT));
-    network.disconnectAll();
-    List.of(bob, cat).forEach(device -> database(device).members().signOut());
-    network.heal();
-    network.settle();
+    signOut(bob);
+    signOut(cat);
 
     assertThat(delete(bob)).isFalse();
     assertThat(delete(cat)).isFalse();
@@ -197,12 +194,7 @@ class LogoutAfterEvictionTest extends AlbumFixture {
     assertThat(delete(cat)).isFalse();
     network.pass(LONG_WAIT);
 
-    assertThat(reasons(cat)).containsExactly(RemovalReason.NOT_ACCEPTED);
-
-    database(ann).createCollection("notes");
-    network.pass(LONG_WAIT);
-    assertThat(notes(ann).findById("first")).isPresent();
-    assertThat(reasons(cat)).isEmpty();
+    assertThat(reasons(cat)).containsExactly(RemovalReason.NO_ACCESS);
   }
 
   @Test

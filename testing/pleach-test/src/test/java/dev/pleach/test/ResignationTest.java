@@ -33,6 +33,9 @@ class ResignationTest extends PrecedingSyncFixture {
   private static final int OFFLINE_WRITES = 300;
 
   private static final int ALL_NOTES = OFFLINE_WRITES + 1;
+  private static final String FOLDER = "folder:/drive";
+  private static final String BUCKET = "s3://bucket";
+  private static final Duration STORAGE_SYNC = Duration.ofMinutes(5);
 
   enum Call {
     SIGN_OUT,
@@ -48,6 +51,14 @@ class ResignationTest extends PrecedingSyncFixture {
         .insertMany(
             IntStream.range(0, OFFLINE_WRITES).mapToObj(i -> Document.of("_id", "n" + i)).toList());
     return bob;
+  }
+
+  private void insertLargeNotes(TestDevice device) {
+    Random random = new Random(1);
+    for (int i = 0; i < OFFLINE_WRITES; i++) {
+      String text = new BigInteger(40_000, random).toString(Character.MAX_RADIX);
+      notes(device).insertOne(Document.of("_id", "n" + i, "text", text));
+    }
   }
 
   private static void run(Call call, TestDevice device) {
@@ -140,6 +151,112 @@ class ResignationTest extends PrecedingSyncFixture {
     assertThat(database(bob).syncState().isSaved()).isEqualTo(keeps);
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void resign_guestUsesAnInviteWhileTheEntryWaits_givesTheGuestNoRole(Call call) {
+    TestDevice bob = member("bob", Role.ADMIN);
+    Invite invite = members(bob).invite(InviteTerms.of(Role.WRITE).withName("eve"));
+    Invite own = members(bob).inviteOwnDevice(Optional.empty());
+    network.meet(bob, owner);
+    insert(bob, "unsent");
+    run(call, bob);
+
+    TestDevice eve = join("eve", invite, owner);
+    network.meet(bob, owner);
+    TestDevice laptop = join("laptop", own, owner);
+
+    assertThat(roleOf(eve, owner)).isEmpty();
+    assertThat(roleOf(laptop, owner))
+        .isEqualTo(call == Call.SIGN_OUT ? Optional.of(Role.ADMIN) : roleAfter(call));
+    assertNotes(owner, "first", "unsent");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {FOLDER, BUCKET})
+  void signOut_nobodyElseReadsTheStorage_waitsForAPeer(String storage) {
+    network.cloudFolder(FOLDER);
+    TestDevice bob = member("bob", Role.WRITE);
+    bob.pleach().syncThrough(storage);
+    insertLargeNotes(bob);
+    network.pass(STORAGE_SYNC);
+    members(bob).signOut();
+    network.pass(STORAGE_SYNC);
+    assertThat(database(bob).syncState().isSaved()).isFalse();
+
+    network.limitBandwidth(200_000);
+    connect(bob, owner);
+    network.pass(STORAGE_SYNC);
+
+    assertThat(notes(owner).countDocuments()).isEqualTo(ALL_NOTES);
+    assertThat(roleOf(bob, owner)).isEmpty();
+  }
+
+  @Test
+  void signOut_nobodyElseReadsTheBucket_leavesAttachmentsInTheBucket() throws IOException {
+    addHost();
+    TestDevice bob = member("bob", Role.WRITE);
+    visitHost(owner, bob);
+    bob.pleach().syncThrough(BUCKET);
+    Attachment photo = attach(bob, "photo");
+    network.pass(STORAGE_SYNC);
+    members(bob).signOut();
+
+    network.limitBandwidth(20_000);
+    visitHost(bob);
+    bob.stop();
+    connect(owner, host);
+    network.settle();
+
+    assertThat(roleOf(bob, owner)).isEmpty();
+    assertThatThrownBy(() -> assertReads(owner, photo)).isInstanceOf(IOException.class);
+
+    owner.pleach().syncThrough(BUCKET);
+    network.pass(STORAGE_SYNC);
+    assertReads(owner, photo);
+  }
+
+  @ParameterizedTest
+  @CsvSource({FOLDER + ", false", BUCKET + ", false", BUCKET + ", true"})
+  void signOut_ownerReadsTheStorage_needsNoConnection(String storage, boolean haveMet) {
+    network.cloudFolder(FOLDER);
+    TestDevice bob = network.device("bob");
+    network.disconnectAll();
+    bob.pleach().join(invite("bob", Role.WRITE), "bob").setName("db");
+    if (haveMet) {
+      network.meet(bob, owner);
+    }
+    bob.pleach().syncThrough(storage);
+    network.pass(STORAGE_SYNC);
+    owner.pleach().syncThrough(storage);
+    network.pass(STORAGE_SYNC);
+
+    insert(bob, "unsent");
+    members(bob).signOut();
+    network.pass(STORAGE_SYNC);
+
+    assertNotes(owner, "first", "unsent");
+    assertThat(roleOf(bob, owner)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void signOut_newCollectionWithoutAHost_waitsOnlyIfTheOwnerTakesIt(boolean isTaken) {
+    TestDevice bob = member("bob", Role.WRITE);
+    if (!isTaken) {
+      database(owner).setSyncedCollections(List.of("notes"));
+    }
+    database(bob).createCollection("diary").insertOne(Document.of("_id", "unsent"));
+    members(bob).signOut();
+
+    network.meet(bob, owner);
+
+    assertThat(roleOf(bob, owner)).isEmpty();
+    assertThat(database(bob).syncState().isSaved()).isEqualTo(isTaken);
+    if (isTaken) {
+      assertThat(database(owner).collection("diary").countDocuments()).isOne();
+    }
+  }
+
   @Test
   void signOut_afterSteppingDownAndLeaving_makesAllChanges() {
     TestDevice bob = bobWithOfflineWrites(Role.ADMIN);
@@ -187,11 +304,7 @@ class ResignationTest extends PrecedingSyncFixture {
     if (isAttachment) {
       attach(bob, "photo");
     } else {
-      Random random = new Random(1);
-      for (int i = 0; i < OFFLINE_WRITES; i++) {
-        String text = new BigInteger(40_000, random).toString(Character.MAX_RADIX);
-        notes(bob).insertOne(Document.of("_id", "n" + i, "text", text));
-      }
+      insertLargeNotes(bob);
     }
     members(bob).signOut();
 

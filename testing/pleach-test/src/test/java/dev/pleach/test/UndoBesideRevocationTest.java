@@ -7,6 +7,7 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.UndoManager;
+import dev.pleach.docdb.UndoResult;
 import dev.pleach.docdb.Update;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -29,7 +30,8 @@ class UndoBesideRevocationTest extends MemberFixture {
     network.meet(bob, carol);
     assertThat(notes(carol).findById("list")).isPresent();
 
-    undo.undo();
+    assertThat(undo.undoStep()).isEqualTo(UndoResult.NOTHING_TO_REVERT);
+    assertThat(undo.canRedo()).isFalse();
     heal();
 
     assertThat(notes(carol).findById("list")).contains(original);

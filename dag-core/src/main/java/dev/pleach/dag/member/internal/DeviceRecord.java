@@ -196,6 +196,13 @@ record DeviceRecord(
         || authors.contains(invite.effectiveChange().invite().orElseThrow().author());
   }
 
+  /** Returns true if this invite is for the next device of the member of a device. */
+  boolean outlastsSignOutOf(PublicKey device) {
+    return effectiveChange().invite().orElseThrow().entry() instanceof Entry.InviteDevice
+        && !isReusable()
+        && !isUsedBy(device);
+  }
+
   DeviceRecord withJoin(EntryNode join) {
     List<EntryNode> more = new ArrayList<>(joins);
     more.add(join);

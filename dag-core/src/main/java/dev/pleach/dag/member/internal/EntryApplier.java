@@ -346,9 +346,7 @@ final class EntryApplier {
         && removal.cutoff().has(CutoffMarker.OWN_ACCOUNT)
         && removal.device().equals(device.key())
         && node.authorization().orElseThrow().isSelfRevocation(removal)
-        && invite.effectiveChange().invite().orElseThrow().entry() instanceof Entry.InviteDevice
-        && !invite.isReusable()
-        && !invite.isUsedBy(device.key());
+        && invite.outlastsSignOutOf(device.key());
   }
 
   /**

@@ -9,6 +9,7 @@ import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.dag.member.Role;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -124,6 +125,38 @@ public final class RevocationEntries {
                     && one.role().map(role -> role.compareTo(own) <= 0).orElse(true))
         .map(one -> entries.validateAndEncode(state, new Entry.RevokeInvite(one.id(), undecided)))
         .toList();
+  }
+
+  /** Creates the cancellations with which a member's change to a role below admin begins. */
+  public List<byte[]> cancelInvitesOf(Member member) {
+    return member.role().filter(Role::mayInvite).isPresent()
+        ? cancelInvitesOf(member.id(), true)
+        : List.of();
+  }
+
+  /** Creates the cancellations of the open invites that the sign-out of a device would end. */
+  public List<byte[]> cancelInvitesKnownTo(PublicKey self) {
+    DeviceRecord device = Objects.requireNonNull(state.devices().get(self));
+    List<byte[]> all = new ArrayList<>();
+    state
+        .index()
+        .activeInvites()
+        .forEach(
+            active -> {
+              Cid id = active.effectiveChange().invite().orElseThrow().cid();
+              DeviceRecord invite = Objects.requireNonNull(state.invites().get(id));
+              if (state.isOpen(invite)
+                  && device.knowsSecretOf(invite)
+                  && !invite.outlastsSignOutOf(self)) {
+                try {
+                  all.add(entries.validateAndEncode(state, new Entry.RevokeInvite(id, VOLUNTARY)));
+                } catch (IllegalStateException _) {
+                  // The invite's member has a higher role now, so only the sign-out ends the
+                  // invite.
+                }
+              }
+            });
+    return all;
   }
 
   /** Creates the entries with which an admin removes a device, even one that is out already. */

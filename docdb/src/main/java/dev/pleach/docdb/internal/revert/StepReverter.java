@@ -64,7 +64,7 @@ public record StepReverter(
           .forEach(scope -> lease(scope, parts, leases));
       List<Cid> commits = executor.runWrite(() -> commit(parts, isAllOrNone, recording));
       List<UndoStep.Part> written = recording.parts();
-      return written.isEmpty()
+      return written.stream().allMatch(part -> part.change().isRedundantOverride())
           ? Result.NOTHING
           : new Result(
               areAllReverted(parts, written) ? UndoResult.REVERTED : UndoResult.PARTLY_REVERTED,

@@ -5,6 +5,7 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Role;
 import dev.pleach.dag.member.internal.Accounts;
+import dev.pleach.dag.member.internal.RevocationEntries;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.support.internal.Stages;
 import dev.pleach.replica.NotAllowedException;
@@ -62,15 +63,16 @@ public final class ResignationWriter
      * Returns true if a scope has work that no holder has, unless the peers refuse the work.
      *
      * @param isOffered true if the connected peers count as having declined the attachments that
-     *     they lack, unless the database has a host
+     *     they lack, and connected admins the scopes that they do not share, unless the database
+     *     has a host
      */
     boolean awaitsDelivery(ScopeId scope, boolean isOffered);
 
     /**
-     * Lets the connected peers download the unsent attachments of some scopes. Completes with false
-     * if a peer has disconnected meanwhile.
+     * Offers the unsent work of some scopes to the connected peers. Completes with false if a peer
+     * has disconnected meanwhile, or is about to take a scope.
      */
-    CompletionStage<Boolean> offerAttachments(List<ScopeId> scopes);
+    CompletionStage<Boolean> offer(List<ScopeId> scopes);
   }
 
   private final EngineExecutor executor;
@@ -157,10 +159,28 @@ public final class ResignationWriter
       log.join().recovery().finish(Optional.empty());
     }
     if (log.isJoined() && awaitsDelivery(log.database(), false)) {
-      commit(log, _ -> List.of(), log.signOut().recordsOf(log.state(), resignation, true));
+      commit(
+          log,
+          _ -> cancelInvites(log, resignation),
+          log.signOut().recordsOf(log.state(), resignation, true));
     } else {
       write(log, resignation);
     }
+  }
+
+  /**
+   * The deferred entries would not affect a guest who joins during the wait. A demotion that
+   * precedes a sign-out has cancelled its invites already.
+   */
+  private static List<byte[]> cancelInvites(LocalMemberLog log, Resignation resignation) {
+    RevocationEntries entries = log.entries().revocations(log.state());
+    if (resignation.signsOut()) {
+      return entries.cancelInvitesKnownTo(log.self());
+    }
+    Accounts accounts = new Accounts(log.state());
+    return accounts.membersOf(accounts.idOf(log.self()).orElseThrow()).stream()
+        .flatMap(member -> entries.cancelInvitesOf(member).stream())
+        .toList();
   }
 
   private List<byte[]> validate(LocalMemberLog log, Resignation resignation) {
@@ -339,8 +359,7 @@ public final class ResignationWriter
   private CompletionStage<Boolean> prepare(DatabaseId database) {
     CompletableFuture<Boolean> running = preparations.get(database);
     if (running == null || running.isDone()) {
-      running =
-          jobs.finishRequired().thenCompose(_ -> unsent.offerAttachments(collectionsOf(database)));
+      running = jobs.finishRequired().thenCompose(_ -> unsent.offer(collectionsOf(database)));
       preparations.put(database, running);
     }
     return running;

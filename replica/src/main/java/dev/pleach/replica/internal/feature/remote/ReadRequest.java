@@ -4,8 +4,8 @@ import dev.pleach.dag.Digest;
 import java.util.Optional;
 
 /**
- * The part of a {@link LogRecord} with which the writer of a folder on its own volume asks other
- * devices to report that they have read the log (docs/spec/logs.md#confirmations).
+ * The part of a {@link LogRecord} with which a writer asks other devices to report that they have
+ * read the log (docs/spec/logs.md#confirmations).
  *
  * @param number the record number that readers should report, or 0 if the writer needs no report
  * @param chunkList the newest {@link ChunkList} whose chunks a reader must find before its report
