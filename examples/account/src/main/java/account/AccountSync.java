@@ -164,11 +164,15 @@ final class AccountSync {
       boolean isRejoining = entry.rejoiningDevice().equals(device.peerId().toString());
       if (user != null && user.role().isEmpty()) {
         hasChanged |= home.forgetMember(entry, user.id());
-        // The device stays with its former member until an admin has synced.
+        // The device stays with its former member until its new join has succeeded.
         if (isRejoining || !entry.member().isEmpty()) {
           pending.add(entry.databaseId());
         }
       } else if (isRejoining && database != null && Users.activeMember(database).isPresent()) {
+        // The join may succeed before this device has seen the removal of the former member.
+        if (!entry.member().equals(Users.activeMember(database).orElseThrow().id())) {
+          home.forgetMember(entry, entry.member());
+        }
         home.setRejoiningDevice(entry.id(), "");
         hasChanged = true;
       } else if (user == null && database != null && wasRemovedBeforeJoin(entry, database)) {

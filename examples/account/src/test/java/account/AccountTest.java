@@ -144,7 +144,6 @@ class AccountTest extends ClubFixture {
 
     recovered.account.join(ann.invite(club, "bob"), "club");
     ann.sync();
-    phones.alwaysOnline.add(ann); // Only an admin can admit a device of a removed member.
     for (Phone phone : List.of(recovered, bob, second)) {
       phone.sync();
       assertEquals(Set.of("club", "diary"), names(phone), phone::toString);
@@ -152,7 +151,7 @@ class AccountTest extends ClubFixture {
   }
 
   @Test
-  void sync_newInviteAfterARemoval_isPendingUntilAnAdminHasSynced() {
+  void sync_newInviteAfterARemoval_joinsWhileNoAdminIsOnline() {
     Phone second = phones.link(bob);
     ann.sync();
     ann.database(club).members().revoke("bob");
@@ -160,9 +159,7 @@ class AccountTest extends ClubFixture {
     ann.sync();
 
     for (Phone phone : List.of(bob, second)) {
-      assertEquals(List.of(club), phone.online(() -> phone.account.sync(TIMEOUT)).pending());
-      ann.sync();
-      phone.sync();
+      assertEquals(List.of(), phone.online(() -> phone.account.sync(TIMEOUT)).pending());
       assertEquals(Set.of("club", "diary"), names(phone));
     }
 
