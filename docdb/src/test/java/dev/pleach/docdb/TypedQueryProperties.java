@@ -372,10 +372,8 @@ class TypedQueryProperties {
     }
 
     @SuppressWarnings("unchecked") // The kind of a column decides the classes of its values.
-    Call<Update, Consumer<Row>> update() {
-      Column column = pick(random, version.columns());
-      String path = name(column);
-      Object x = pick(random, version.values(column));
+    private List<Call<Update, UnaryOperator<Object>>> assignments(
+        Column column, String path, Object x) {
       List<Call<Update, UnaryOperator<Object>>> all = new ArrayList<>();
       all.add(new Call<>("set", Update.set(path, x), _ -> plain(x)));
       if (Set.of(Kind.INT, Kind.DOUBLE, Kind.DECIMAL, Kind.DAY, Kind.TIME)
@@ -387,6 +385,14 @@ class TypedQueryProperties {
             new Call<>(
                 "min", Update.min(path, x), v -> v == null || compare(x, v) < 0 ? plain(x) : v));
       }
+      return all;
+    }
+
+    Call<Update, Consumer<Row>> update() {
+      Column column = pick(random, version.columns());
+      String path = name(column);
+      Object x = pick(random, version.values(column));
+      List<Call<Update, UnaryOperator<Object>>> all = assignments(column, path, x);
       int n = pick(random, List.of(-1, 0, 3));
       String tag = pick(random, List.of("x", "y", "z"));
       switch (column.kind()) {

@@ -250,7 +250,11 @@ final class TypedVersions implements AutoCloseable {
         record OldSize(int width) {}
         record OldLine(String name) {}
         static class Line { String name = ""; int quantity = 1; }
-        static Line line(int quantity) { Line one = new Line(); one.quantity = quantity; return one; }
+        static Line line(int quantity) {
+          Line one = new Line();
+          one.quantity = quantity;
+          return one;
+        }
         static BigDecimal dec(String text) { return new BigDecimal(text); }
         static LocalDate day(int number) { return LocalDate.ofEpochDay(number); }
         static ZonedDateTime zoned(String time) { return ZonedDateTime.parse("2020-05-01T" + time); }
