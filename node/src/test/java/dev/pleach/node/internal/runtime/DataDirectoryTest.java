@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -156,5 +157,20 @@ class DataDirectoryTest {
     StoreOpener.ofDefaultStore(DataDirectory.of(folder)).openExisting().close();
 
     assertThat(folder.resolve("store")).doesNotExist();
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void restrictWriteAccess_othersCanWrite_removesOnlyThosePermissions(@TempDir Path folder)
+      throws IOException {
+    assertThat(modeAfterRestriction(folder, 0777)).isEqualTo(0755);
+    assertThat(modeAfterRestriction(folder, 02770)).isEqualTo(02750);
+    assertThat(modeAfterRestriction(folder, 01777)).as("a shared, sticky folder").isEqualTo(01777);
+  }
+
+  private static int modeAfterRestriction(Path folder, int mode) throws IOException {
+    Files.setAttribute(folder, "unix:mode", mode);
+    DataDirectory.of(folder).restrictWriteAccess();
+    return (Integer) Files.getAttribute(folder, "unix:mode") & 07777;
   }
 }
