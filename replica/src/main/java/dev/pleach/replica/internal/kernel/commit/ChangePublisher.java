@@ -133,11 +133,21 @@ public final class ChangePublisher implements CommitListener {
    * Records the new state of a retained document, because a load after the write would anticipate
    * the reevaluation.
    */
-  void recordStateAfter(DocumentId id, WriteBatch.DocumentWrite write) {
-    if (published.isRetained(id) && write.stateBefore().isPresent()) {
+  void recordStateAfter(
+      DocumentId id, WriteBatch.DocumentWrite write, TransactionGate.Change change) {
+    TransactionGate.FormerVersion former = change.released().get(id);
+    if (published.isRetained(id) && (write.stateBefore().isPresent() || former != null)) {
       CachedDocument document = documents.open(write.name());
       document.merge(write.readableBlocks());
       write.stateAfter(document.snapshot());
+      if (former != null) {
+        change
+            .released()
+            .put(
+                id,
+                new TransactionGate.FormerVersion(
+                    former.heads(), former.state(), write.stateAfter()));
+      }
       documents.trimBytes();
     }
   }
@@ -215,7 +225,7 @@ public final class ChangePublisher implements CommitListener {
                 .state()
                 .filter(_ -> !published.isOutdated(name))
                 .orElseGet(() -> published.stateAt(name, version)),
-            documents.open(name).snapshot(),
+            former.stateAfter().orElseGet(() -> documents.open(name).snapshot()),
             gate.visibleBlocksAfter(id, former.heads()));
         documents.trimBytes();
       } catch (CorruptDataException e) {

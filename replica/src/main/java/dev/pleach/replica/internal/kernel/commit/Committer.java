@@ -373,7 +373,10 @@ public final class Committer {
       parts.add(WriteBatch.toBatch(writeBatches, sequence));
       gateChange = gate.plan(writeBatches, from);
       writeBatches.forEach(
-          writeBatch -> writeBatch.documentWrites().forEach(publisher::recordStateAfter));
+          writeBatch ->
+              writeBatch
+                  .documentWrites()
+                  .forEach((id, write) -> publisher.recordStateAfter(id, write, gateChange)));
       parts.addAll(derived.forNewBlocks(writeBatches, this::changesVisibleState, from.isPresent()));
       if (!gateChange.records().isEmpty()) {
         parts.add(releaser.toBatch(gateChange, writeBatches));
