@@ -72,7 +72,7 @@ public final class ObjectReader {
     wholeNumber(Short.class, Long::shortValue);
     wholeNumber(Integer.class, Long::intValue);
     SCALARS.put(Long.class, TypedValue::exactLong);
-    SCALARS.put(Double.class, v -> TypedValue.number(v).map(BigDecimal::doubleValue));
+    SCALARS.put(Double.class, ObjectReader::nearestDouble);
     SCALARS.put(Float.class, v -> TypedValue.number(v).map(BigDecimal::floatValue));
     SCALARS.put(BigDecimal.class, TypedValue::printedNumber);
     SCALARS.put(BigInteger.class, ObjectReader::bigInteger);
@@ -203,6 +203,12 @@ public final class ObjectReader {
     return value instanceof Value.Text text && text.value().length() == 1
         ? text.value().charAt(0)
         : null;
+  }
+
+  private static Optional<Double> nearestDouble(Value value) {
+    return value instanceof Value.Float64 real
+        ? Optional.of(real.value() + 0.0) // The sum turns -0.0 into 0.0, as a BigDecimal does.
+        : TypedValue.number(value).map(BigDecimal::doubleValue);
   }
 
   static Optional<BigInteger> bigInteger(Value value) {

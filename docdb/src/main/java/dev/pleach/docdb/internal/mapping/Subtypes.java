@@ -124,10 +124,12 @@ public final class Subtypes {
 
   /** Returns the type to which the first converter for a type converts. */
   public Optional<Class<?>> storedType(Class<?> type) {
-    return converters.stream()
-        .filter(converter -> converter.type() == type)
-        .findFirst()
-        .map(Converter::stored);
+    for (Converter<?, ?> converter : converters) {
+      if (converter.type() == type) {
+        return Optional.of(converter.stored());
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns the listed subtypes of a type, and the type itself unless the type is abstract. */
