@@ -92,6 +92,34 @@ class TypedQueryTest {
   }
 
   @Test
+  void indexedSort_byAnEnum_readsOnlyTheConstantsThatItReturns_andPlacesOtherValues() {
+    insert(
+        "{'_id':'a','level':'HIGH'}",
+        "{'_id':'b','level':'EXTRA'}",
+        "{'_id':'c','level':'LOW','stock':2}",
+        "{'_id':'d','level':'LOW','stock':1}",
+        "{'_id':'e','level':'MEDIUM'}");
+    items.createIndex(Index.ascending("level"));
+    Sort ascending = Sort.ascending("level");
+    assertThat(items.documents().find().sort(ascending).limit(2).explain().documentsExamined())
+        .isEqualTo(2);
+
+    insert("{'_id':'da'}", "{'_id':'f'}", "{'_id':'g','level':-1}", "{'_id':'h','level':true}");
+    Map.of(
+            ascending,
+            "g c d da e f a b h",
+            ascending.thenAscending("stock"),
+            "g d c da e f a b h",
+            Sort.descending("level"),
+            "h b a da e f c d g")
+        .forEach(
+            (sort, ids) ->
+                assertThat(items.documents().find().sort(sort).toList())
+                    .map(document -> document.id().orElseThrow())
+                    .isEqualTo(Stream.of(ids.split(" ")).map(Value::of).toList()));
+  }
+
+  @Test
   void index_excludesOldDocumentsUnlessTheirDefaultMatches_andGivesTheOrder() {
     stored.insertMany(IntStream.range(0, 60).mapToObj(i -> Document.of("_id", "old" + i)).toList());
     stored.insertMany(

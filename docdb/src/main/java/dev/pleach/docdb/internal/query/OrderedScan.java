@@ -25,6 +25,12 @@ import java.util.Optional;
  */
 record OrderedScan(
     IndexScan scan, List<Integer> directions, boolean isComplete, Optional<RoundedPart> rounded) {
+  private static final Value FIRST_TEXT = Value.of("");
+
+  /** The keys of all strings and of the types that sort after strings. */
+  private static final KeyRanges FROM_TEXT =
+      KeyRanges.of(new KeyRange(OrderedKey.bracketOf(FIRST_TEXT), OrderedKey.ANY.below()));
+
   /** A part of the keys, and the view through which the sort reads that part. */
   record RoundedPart(int index, PathView view) {}
 
@@ -64,7 +70,7 @@ record OrderedScan(
 
   /**
    * An index orders the constants of an enum by name. If a sort has an enum at a part, this method
-   * returns one scan for each constant, and one scan for all other values.
+   * returns one scan for each constant, and up to two scans for the other values.
    */
   private static List<IndexScan> splitByConstant(IndexScan scan, int part, SortOrder sort) {
     IndexSegment segment = scan.segment();
@@ -84,10 +90,45 @@ record OrderedScan(
         }
       }
     }
-    if (!rest.isEmpty()) {
-      scans.add(scan.withBounds(part, rest));
+    for (KeyRanges side :
+        scans.isEmpty() ? List.<KeyRanges>of() : List.of(FROM_TEXT, FROM_TEXT.complement())) {
+      KeyRanges others = rest.intersect(side);
+      if (!others.isEmpty()) {
+        scans.add(scan.withBounds(part, others));
+      }
     }
     return scans;
+  }
+
+  /**
+   * Returns a value before which the first key of the sort places no document of this scan. Returns
+   * empty unless that key is an enum whose position follows from the bounds.
+   */
+  Optional<Value> start(SortOrder sort) {
+    PathView view = sort.isById() ? null : sort.keys().get(0).view().orElse(null);
+    IndexSegment segment = scan.segment();
+    int part = view == null ? -1 : segment.paths().indexOf(sort.keys().get(0).path());
+    if (view == null
+        || part < 0
+        || view.constants().isEmpty()
+        || segment.shapes().get(part) != PathKeys.Shape.SINGLE
+        || segment.orderOf(part).strings().isPresent()) {
+      return Optional.empty();
+    }
+    KeyRanges keys = scan.bounds().get(part);
+    if (view.keepsOrderOf(keys, sort.values())) {
+      return OrderedKey.decodeText(keys.span().from())
+          .filter(view.constants()::contains)
+          .map(view::toSortKey);
+    }
+    // A constant sorts as a number, so any other string sorts after all constants.
+    boolean followsConstants =
+        sort.keys().get(0).isAscending()
+            && view.replaced() == PathView.Replaced.NOTHING_ELSE
+            && view.path().parts().size() == 1
+            && FROM_TEXT.containsAll(keys)
+            && view.constants().stream().noneMatch(one -> keys.contains(OrderedKey.of(one)));
+    return followsConstants ? Optional.of(FIRST_TEXT) : Optional.empty();
   }
 
   private static OrderedScan match(IndexScan scan, SortOrder sort) {

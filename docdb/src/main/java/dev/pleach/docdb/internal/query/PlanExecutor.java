@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.query;
 
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.Value;
 import dev.pleach.dag.internal.Backports;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.internal.value.OrderedKey;
@@ -101,20 +102,34 @@ final class PlanExecutor {
     if (isPrefetched && query.sort().isById() && !plan.isInOrder()) {
       return sortById(distinctRows(cursors));
     }
-    List<Source<Document>> sources = new ArrayList<>();
+    if (cursors.size() == 1) {
+      return inOrder(cursors.get(0)).limit(limit);
+    }
+    SortedMerge merge = new SortedMerge(query.sort());
     List<KeyCursor> unordered = new ArrayList<>();
     for (KeyCursor cursor : cursors) {
-      if (cursor.order().hasOrder()) {
-        sources.add(Source.concat(() -> nextGroup(cursor)));
+      Optional<Value> start = cursor.order().start(query.sort());
+      if (start.isPresent()) {
+        merge.addFrom(start.get(), Source.concat(Source.of(List.of(cursor)).map(this::inOrder)));
+      } else if (cursor.order().hasOrder()) {
+        merge.add(inOrder(cursor));
       } else {
         unordered.add(cursor);
       }
     }
-    if (!unordered.isEmpty()) {
-      sources.add(sort(distinctRows(unordered)));
+    if (unordered.size() == cursors.size()) {
+      return sort(distinctRows(unordered)).limit(limit);
     }
-    return (sources.size() == 1 ? sources.get(0) : new SortedMerge(sources, query.sort()))
-        .limit(limit);
+    if (!unordered.isEmpty()) {
+      merge.add(sort(distinctRows(unordered)));
+    }
+    return merge.limit(limit);
+  }
+
+  private Source<Document> inOrder(KeyCursor cursor) {
+    return cursor.order().hasOrder()
+        ? Source.concat(() -> nextGroup(cursor))
+        : sort(distinctRows(List.of(cursor)));
   }
 
   /** Returns the documents of all scans, including those that do not match. */

@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.query;
 
+import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.internal.expression.BufferedRow;
 import dev.pleach.docdb.internal.expression.SortOrder;
@@ -12,18 +13,27 @@ import org.jspecify.annotations.Nullable;
 
 /** Merges sorted sources of documents, and omits the duplicates. Not thread-safe. */
 final class SortedMerge implements Source<Document> {
-  private record Head(Document document, BufferedRow keys, Source<Document> rest) {}
+  /** The next document of a source. Without a document, the only key is the source's start. */
+  private record Head(@Nullable Document document, List<Value> keys, Source<Document> rest) {}
 
   private final SortOrder order;
   private final PriorityQueue<Head> heads;
 
   /** The sources whose next document is not read yet. */
-  private final List<Source<Document>> waiting;
+  private final List<Source<Document>> waiting = new ArrayList<>();
 
-  SortedMerge(List<Source<Document>> sources, SortOrder order) {
+  SortedMerge(SortOrder order) {
     this.order = order;
-    this.waiting = new ArrayList<>(sources);
-    this.heads = new PriorityQueue<>(sources.size() + 1, this::compare);
+    this.heads = new PriorityQueue<>(1, this::compare);
+  }
+
+  void add(Source<Document> source) {
+    waiting.add(source);
+  }
+
+  /** Adds a source that is not read until the first sort key of the results reaches a value. */
+  void addFrom(Value start, Source<Document> source) {
+    heads.add(new Head(null, List.of(start), source));
   }
 
   /** Reads a source completely, and returns its first documents in sort order. */
@@ -44,7 +54,13 @@ final class SortedMerge implements Source<Document> {
   }
 
   private int compare(Head left, Head right) {
-    int byKeys = order.compareKeys(left.keys.keys(), right.keys.keys());
+    if (left.document == null || right.document == null) {
+      int byStart = order.values().compare(left.keys.get(0), right.keys.get(0));
+      return byStart == 0
+          ? Boolean.compare(left.document != null, right.document != null)
+          : order.keys().get(0).isAscending() ? byStart : -byStart;
+    }
+    int byKeys = order.compareKeys(left.keys, right.keys);
     return byKeys != 0
         ? byKeys
         : DocumentOrder.INSTANCE.compare(
@@ -53,18 +69,21 @@ final class SortedMerge implements Source<Document> {
 
   @Override
   public @Nullable Document poll() {
-    for (Source<Document> source : waiting) {
-      Document next = source.poll();
-      if (next != null) {
-        heads.add(new Head(next, order.keysOf(next), source));
+    Head first;
+    do {
+      for (Source<Document> source : waiting) {
+        Document next = source.poll();
+        if (next != null) {
+          heads.add(new Head(next, order.keysOf(next).keys(), source));
+        }
       }
-    }
-    waiting.clear();
-    Head first = heads.poll();
-    if (first == null) {
-      return null;
-    }
-    waiting.add(first.rest);
+      waiting.clear();
+      first = heads.poll();
+      if (first == null) {
+        return null;
+      }
+      waiting.add(first.rest);
+    } while (first.document == null);
     while (!heads.isEmpty() && compare(first, heads.element()) == 0) {
       waiting.add(heads.remove().rest);
     }
