@@ -89,6 +89,7 @@ public final class Benchmarks {
           Merge            merging two branches of a map or a text
           Commit           signing, storing and merging a small edit, in memory or durably, with
                            one caller, 64 callers or 64 edits in flight
+          TypedQuery       indexed queries on a typed collection, by the type of the field
           LocalDocument    Pleach's rows of the program peers; -p row=list selects one row
           InternalHistory  merging decoded blocks one by one or at once, decoding and hashing,
                            for the histories typed, live and apart

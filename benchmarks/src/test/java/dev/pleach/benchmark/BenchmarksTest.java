@@ -104,6 +104,15 @@ class BenchmarksTest {
   }
 
   @Test
+  @Tag("extended")
+  void typedQuery_everyQuery_passesItsCheck() throws Exception {
+    Output output = execute("TypedQuery -f 0 -wi 0 -i 1 -r 1ms");
+
+    assertThat(output.out()).containsPattern("TypedQueryBenchmark.run +renamed +top +avgt");
+    assertThat(output.status()).as(output.err()).isZero();
+  }
+
+  @Test
   void runs_coverEveryCommand() {
     assertThat(runs().stream().map(run -> run.line().split(" ", 2)[0]))
         .containsExactlyElementsOf(Benchmarks.COMMANDS.stream().map(Command::name).toList());
