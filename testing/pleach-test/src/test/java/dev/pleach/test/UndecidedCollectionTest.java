@@ -6,12 +6,39 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.RevocationResult;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests the removal of a member while no admin device has one of the collections. */
+/** Tests decisions that leave a collection undecided. */
 @Tag("long")
 class UndecidedCollectionTest extends MemberFixture {
+  @Test
+  void removeDevice_concurrentRemovalIsAmendedLater_staysFinal() {
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
+    TestDevice host = add("host", Role.RELAY);
+    TestDevice dan = add("dan", Role.ADMIN);
+    TestDevice stolen =
+        join(network.device("stolen"), members(dan).inviteOwnDevice(Optional.empty()));
+    insert(stolen, "honest");
+    network.settle();
+    network.partition(stolen, host);
+    network.partition(owner);
+    assertThat(members(owner).removeDevice(stolen.peerId(), Duration.ZERO).isFinal()).isTrue();
+    insert(stolen, "later");
+    members(dan).removeDevice(stolen.peerId());
+    network.settle();
+
+    network.heal();
+    network.partition(dan, host);
+    network.settle();
+    assertNotes(dan, "first", "honest", "later");
+
+    heal();
+    assertNotes(dan, "first", "honest");
+    assertNotes(owner, "first", "honest");
+  }
+
   @Test
   void revoke_noAdminDeviceHasTheCollection_keepsLaterWritesUntilAnAdminFetchesIt() {
     fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));

@@ -91,8 +91,30 @@ public final class AuthorRights {
     if (denying.isEmpty()) {
       return Seen.ALL;
     }
-    return Seen.of(
-        rows(listings().filter(listing -> denying.stream().allMatch(one -> counts(listing, one)))));
+    List<Listing> counting =
+        listings()
+            .filter(listing -> denying.stream().allMatch(one -> counts(listing, one)))
+            .toList();
+    return Seen.of(rows(withoutLateAmendments(counting, denying)));
+  }
+
+  /**
+   * Omits the automatic amendments that a decision with its own cutoff had not received. The caller
+   * of that decision was told that later acts have no effect.
+   */
+  private Stream<Listing> withoutLateAmendments(List<Listing> counting, List<Decision> denying) {
+    List<EntryNode> cutoffs =
+        denying.stream()
+            .map(one -> one.listings().get(0))
+            .filter(own -> own.decides(scope) && counting.contains(own))
+            .map(Listing::node)
+            .toList();
+    return counting.stream()
+        .filter(
+            one ->
+                !one.cutoff().has(CutoffMarker.AUTOMATIC)
+                    || cutoffs.stream()
+                        .allMatch(cutoff -> one.node().isAmongAncestorsOf(Stream.of(cutoff))));
   }
 
   /** A removed device may accept its own writes once the device has joined again as an admin. */
@@ -189,7 +211,7 @@ public final class AuthorRights {
     }
     // A decision of an earlier release may have its blocks in several entries.
     boolean hasFormer = first.stream().anyMatch(one -> !one.isCurrent());
-    return Seen.of(
+    List<Listing> counting =
         decisions.stream()
             .filter(
                 one ->
@@ -197,8 +219,9 @@ public final class AuthorRights {
                         ? !one.isCurrent()
                         : first.contains(one) && one.subject().equals(first.get(0).subject()))
             .flatMap(one -> one.listings().stream().filter(one::accepts))
-            .flatMap(listing -> listing.adminRows(scope))
-            .toList());
+            .toList();
+    return Seen.of(
+        withoutLateAmendments(counting, first).flatMap(one -> one.adminRows(scope)).toList());
   }
 
   /** Returns true if any entry lists a block. */

@@ -51,7 +51,9 @@ enum CutoffMarker {
    * The voluntary entry may concern any member of its author's account. A sign-out keeps the
    * invites for further devices, and stepping down keeps concurrent acceptances.
    */
-  OWN_ACCOUNT;
+  OWN_ACCOUNT,
+  /** No user has asked for the amendment, so the amendment yields to the cutoff of a decision. */
+  AUTOMATIC;
 
   /** Returns true if the cutoff of an entry has the marker {@link #VOLUNTARY}. */
   static boolean isVoluntary(Entry entry) {

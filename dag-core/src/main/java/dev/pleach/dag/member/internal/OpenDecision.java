@@ -159,9 +159,14 @@ public final class OpenDecision {
         .toList();
   }
 
-  /** Returns the payloads of the extensions that decide collections. */
-  public List<byte[]> amend(ReceivedBlocks received) {
+  /**
+   * Returns the payloads of the extensions that decide collections.
+   *
+   * @param isAutomatic true if no user has asked for the amendment
+   */
+  public List<byte[]> amend(ReceivedBlocks received, boolean isAutomatic) {
     return CutoffEncoder.encode(received, this::staysWritable).stream()
+        .map(cutoff -> isAutomatic ? cutoff.with(CutoffMarker.AUTOMATIC) : cutoff)
         .map(
             cutoff ->
                 new Amendment(decision.subject(), Optional.of(decision.node().cid()), cutoff)

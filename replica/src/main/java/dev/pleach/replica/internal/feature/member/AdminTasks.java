@@ -177,11 +177,7 @@ public final class AdminTasks
     if (scopes.scopesOf(log.database()).stream()
         .allMatch(
             scope -> links.peersWithNothingToSend(scope).containsAll(links.peersSharing(scope)))) {
-      write(
-          log,
-          Extension.Type.AMENDMENT,
-          writer.amendments(
-              log, open, (devices, scope) -> writer.knowsAcceptedWork(log, devices, scope)));
+      write(log, Extension.Type.AMENDMENT, writer.amendments(log, open, true));
     }
   }
 
