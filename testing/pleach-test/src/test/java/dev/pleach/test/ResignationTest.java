@@ -191,27 +191,31 @@ class ResignationTest extends PrecedingSyncFixture {
     assertThat(roleOf(bob, owner)).isEmpty();
   }
 
-  @Test
-  void signOut_nobodyElseReadsTheBucket_leavesAttachmentsInTheBucket() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void signOut_nobodyElseReadsTheBucket_deliversTheAttachmentsToTheHost(boolean keepsSyncing)
+      throws IOException {
     addHost();
     TestDevice bob = member("bob", Role.WRITE);
     visitHost(owner, bob);
     bob.pleach().syncThrough(BUCKET);
     Attachment photo = attach(bob, "photo");
     network.pass(STORAGE_SYNC);
+    if (!keepsSyncing) {
+      bob.restart();
+    }
     members(bob).signOut();
+    network.pass(STORAGE_SYNC);
+    assertThat(database(bob).syncState().isSaved()).isFalse();
 
     network.limitBandwidth(20_000);
     visitHost(bob);
+    assertThat(database(bob).syncState().isSaved()).isTrue();
     bob.stop();
     connect(owner, host);
     network.settle();
 
     assertThat(roleOf(bob, owner)).isEmpty();
-    assertThatThrownBy(() -> assertReads(owner, photo)).isInstanceOf(IOException.class);
-
-    owner.pleach().syncThrough(BUCKET);
-    network.pass(STORAGE_SYNC);
     assertReads(owner, photo);
   }
 

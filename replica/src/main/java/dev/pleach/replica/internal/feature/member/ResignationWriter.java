@@ -69,6 +69,13 @@ public final class ResignationWriter
     boolean awaitsDelivery(ScopeId scope, boolean isOffered);
 
     /**
+     * Withdraws the confirmations of remote storages for some scopes of a database, unless another
+     * device reads each storage. Returns true if the scopes must be {@linkplain #load loaded}
+     * again.
+     */
+    boolean withdrawUnreadUploads(ScopeId log, List<ScopeId> scopes);
+
+    /**
      * Offers the unsent work of some scopes to the connected peers. Completes with false if a peer
      * has disconnected meanwhile, or is about to take a scope.
      */
@@ -158,7 +165,9 @@ public final class ResignationWriter
       log.join().deleteUnusedInvites();
       log.join().recovery().finish(Optional.empty());
     }
-    if (log.isJoined() && awaitsDelivery(log.database(), false)) {
+    if (log.isJoined()
+        && (unsent.withdrawUnreadUploads(log.name().scope(), collectionsOf(log.database()))
+            || awaitsDelivery(log.database(), false))) {
       commit(
           log,
           _ -> cancelInvites(log, resignation),

@@ -20,4 +20,7 @@ public interface SyncRequestListener extends ReplicaListener {
 
   /** Like {@link #syncFinishing}, when a peer waits for a key or another entry in a member log. */
   default void keyRequested(ScopeId log, Consumer<CompletionStage<?>> work) {}
+
+  /** Asks each remote storage whether another device syncs the database of a member log there. */
+  default void storageReaderRequested(ScopeId log, Consumer<Boolean> hasReader) {}
 }
