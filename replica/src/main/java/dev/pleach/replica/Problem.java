@@ -102,8 +102,9 @@ public record Problem(
     MEMBER_WRITES_REVOKED,
 
     /**
-     * A concurrent decision has voided an invite, a join, a role change, a change of rules or a
-     * recovery link. Only admin devices and the device that has added the link report this kind.
+     * A concurrent decision has voided an invite, a join, a role change, a change of rules, a
+     * recovery link, or the sign-out of the last owner device. Only admin devices and the device
+     * that has made the change report this kind.
      */
     ADMIN_CHANGE_VOIDED,
 

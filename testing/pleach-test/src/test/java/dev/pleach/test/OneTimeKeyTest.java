@@ -7,6 +7,7 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.DatabaseOptions;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.Members;
+import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.ScopeMembership;
@@ -122,6 +123,19 @@ class OneTimeKeyTest extends MemberFixture {
         .hasMessage("cancelled");
 
     assertThat(oneTimeKeyOn(owner)).isPresent();
+  }
+
+  @Test
+  void deleteDatabase_firstPhoneJoinsAgain_keepsTheKeyWithTheMembership() {
+    TestDevice writer = createWithWriter(false);
+    Invite address = database(writer).invite();
+
+    owner.pleach().deleteDatabase(address.database(), UnsentChanges.DISCARD);
+    owner.pleach().join(address).setName("db");
+    network.settle();
+
+    TestDevice replacement = join(network.device("replacement"), addLink(owner));
+    assertThat(members(replacement).removeDevice(owner.peerId(), Duration.ZERO).isFinal()).isTrue();
   }
 
   @Test

@@ -7,14 +7,20 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Member;
 import dev.pleach.docdb.UnsentChanges;
+import dev.pleach.port.StateRecord;
 import dev.pleach.replica.NotAllowedException;
+import dev.pleach.replica.Problem;
+import dev.pleach.replica.ScopeMembership;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -391,17 +397,153 @@ class ResignationTest extends PrecedingSyncFixture {
     insert(owner, "later");
   }
 
+  private List<String> watchVoidedChanges(TestDevice device) {
+    List<String> messages = new ArrayList<>();
+    device
+        .pleach()
+        .watchProblems(
+            problem -> {
+              if (problem.kind() == Problem.Kind.ADMIN_CHANGE_VOIDED) {
+                messages.add(problem.message());
+              }
+            });
+    network.pass(Duration.ofSeconds(1));
+    return messages;
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SIGN_OUT", "LEAVE"})
+  void resign_otherOwnerHasSignedOutFirst_staysSignedOutUntilARecovery(Call call) {
+    TestDevice admin = member("admin", Role.ADMIN);
+    TestDevice bob = bobWithOfflineWrites(Role.OWNER);
+    run(call, bob);
+    members(owner).signOut();
+    visitHost(owner, admin);
+    Invite next = members(admin).invite(InviteTerms.of(Role.READ).withName("cat"));
+    visitHost(admin, bob, admin);
+    bob.restart();
+
+    assertThat(notes(admin).countDocuments()).isEqualTo(ALL_NOTES);
+    assertThat(roleOf(bob, admin)).contains(Role.OWNER);
+    assertThat(watchVoidedChanges(bob)).singleElement().asString().contains("recovery link");
+    bob.pleach().join(next, "tablet");
+    network.pass(Duration.ofSeconds(10));
+    assertThat(members(bob).joinFailure()).get().asString().contains("recovery link");
+    assertThat(roleOf(bob, bob)).isEmpty();
+    assertRefused(() -> insert(bob, "late"));
+    assertRefused(() -> members(bob).inviteOwnDevice(Optional.empty()));
+
+    TestDevice replacement = join("replacement", created.recoveryInvite(), admin);
+    network.meet(bob, replacement);
+
+    assertThat(self(bob).name()).isEqualTo("cat");
+    assertThat(roleOf(bob, replacement)).contains(Role.READ);
+    assertThat(watchVoidedChanges(bob)).isEmpty();
+  }
+
   @Test
-  void signOut_otherOwnerHasSignedOutFirst_keepsTheLastOwnerDeviceForGood() {
+  void signOut_bothOwnersConcurrently_signsBothOutAndLetsTheLastOwnerDeviceRecover() {
+    addHost();
+    TestDevice bob = member("bob", Role.OWNER);
+    visitHost(owner, bob);
+    members(bob).signOut();
+    members(owner).signOut();
+    visitHost(owner, bob, owner, bob);
+
+    for (TestDevice device : List.of(owner, bob)) {
+      assertThat(members(device).self()).isEmpty();
+      assertRefused(() -> insert(device, "late"));
+    }
+    TestDevice last = watchVoidedChanges(bob).isEmpty() ? owner : bob;
+    assertThat(watchVoidedChanges(last)).singleElement().asString().contains("recovery link");
+
+    last.pleach().join(created.recoveryInvite(), "recovered");
+    heal();
+    assertThat(self(last).role()).contains(Role.OWNER);
+    insert(last, "later");
+  }
+
+  @Test
+  void start_earlierReleaseHasKeptTheLastOwnerDeviceSignedIn_keepsTheOwner() {
     TestDevice bob = bobWithOfflineWrites(Role.OWNER);
     members(bob).signOut();
     members(owner).signOut();
+    visitHost(owner, bob);
+    String name = "signed-out/" + ScopeMembership.memberLog(database(bob).id()).scopeId().hex();
+    byte[] join =
+        Arrays.copyOf(network.await(bob.pleach().replica().state(name)).orElseThrow(), 32);
+
+    network.await(bob.pleach().replica().putState(StateRecord.put(name, join)));
+    bob.restart();
+
+    assertThat(self(bob).role()).contains(Role.OWNER);
+    insert(bob, "later");
+  }
+
+  @Test
+  void stepDown_otherOwnerHasSignedOutFirst_keepsTheRoleAndReportsAProblem() {
+    TestDevice bob = bobWithOfflineWrites(Role.OWNER);
+    List<String> problems = watchVoidedChanges(bob);
+    run(Call.STEP_DOWN, bob);
+    members(owner).signOut();
 
     visitHost(owner, bob);
-    assertThat(self(bob).role()).contains(Role.OWNER);
 
-    join("laptop", members(bob).inviteOwnDevice(Optional.empty()), bob);
-    heal();
+    assertThat(problems).singleElement().asString().contains("keeps its role", "no owner");
     assertThat(self(bob).role()).contains(Role.OWNER);
+    insert(bob, "later");
+  }
+
+  @Test
+  void signOut_ownerHasRaisedAnOpenInviteAboveTheInviter_leavesTheInviteToTheOwner() {
+    TestDevice bob = member("bob", Role.ADMIN);
+    Invite invite = members(bob).invite(InviteTerms.of(Role.WRITE).withName("eve"));
+    network.meet(bob, owner);
+    members(owner).grant("eve", Role.OWNER, List.of());
+    network.meet(bob, owner);
+    insert(bob, "unsent");
+    members(bob).signOut();
+
+    TestDevice eve = join("eve", invite, owner);
+    network.meet(bob, owner);
+
+    assertThat(roleOf(eve, owner)).contains(Role.OWNER);
+    assertThat(roleOf(bob, owner)).isEmpty();
+    assertNotes(owner, "first", "unsent");
+  }
+
+  @Test
+  void signOut_connectedAdminOnlySubscribes_waitsForADeviceWithTheWholeCollection() {
+    TestDevice phone = member("phone", Role.ADMIN);
+    database(phone).subscriptions("notes").subscribe("first", Filter.eq("_id", "first"));
+    TestDevice bob = member("bob", Role.WRITE);
+    heal();
+    network.disconnectAll();
+    insert(bob, "unsent");
+    members(bob).signOut();
+
+    network.meet(bob, phone);
+    assertThat(roleOf(bob, phone)).contains(Role.WRITE);
+
+    network.meet(bob, owner);
+    assertThat(roleOf(bob, owner)).isEmpty();
+    assertNotes(owner, "first", "unsent");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void join_afterADeletionThatDiscardsTheAwaitedWork_neverContinuesTheEarlierSignIn(
+      boolean hasInvite) {
+    Invite next = hasInvite ? invite("cat", Role.READ) : database(owner).invite();
+    TestDevice tablet = bobWithOfflineWrites(Role.WRITE);
+    members(tablet).signOut();
+    assertThat(tablet.pleach().deleteDatabase(database(tablet).id(), UnsentChanges.DISCARD))
+        .isTrue();
+
+    tablet.pleach().join(next, "tablet").setName("db");
+    assertThat(roleOf(tablet, tablet)).isNotEqualTo(Optional.of(Role.WRITE));
+    network.meet(tablet, owner);
+
+    assertThat(roleOf(tablet, owner)).isEqualTo(Optional.of(Role.READ).filter(_ -> hasInvite));
   }
 }

@@ -9,6 +9,7 @@ import dev.pleach.dag.member.internal.RevocationEntries;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.support.internal.Stages;
 import dev.pleach.replica.NotAllowedException;
+import dev.pleach.replica.Problem;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.ApplicationWarnings;
 import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
@@ -17,6 +18,7 @@ import dev.pleach.replica.internal.kernel.access.Resignation.Demotion;
 import dev.pleach.replica.internal.kernel.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.kernel.commit.LocalEdit;
 import dev.pleach.replica.internal.kernel.event.MemberLogListener;
+import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
 import dev.pleach.replica.internal.kernel.event.SyncRequestListener;
 import dev.pleach.replica.internal.kernel.event.SyncStateListener;
 import dev.pleach.replica.internal.kernel.event.SyncTarget;
@@ -89,6 +91,7 @@ public final class ResignationWriter
   private final RevocationWriter revocations;
   private final MembershipChangeHandler changes;
   private final UnsentWork unsent;
+  private final ReplicaEvents events;
   private final JobRunner.Handle job;
 
   /** The databases whose log lacks the entries of a resignation. */
@@ -103,7 +106,8 @@ public final class ResignationWriter
       LocalCommitQueue commits,
       RevocationWriter revocations,
       MembershipChangeHandler changes,
-      UnsentWork unsent) {
+      UnsentWork unsent,
+      ReplicaEvents events) {
     this.executor = executor;
     this.jobs = jobs;
     this.scopes = scopes;
@@ -111,6 +115,7 @@ public final class ResignationWriter
     this.revocations = revocations;
     this.changes = changes;
     this.unsent = unsent;
+    this.events = events;
     this.job = jobs.register(JobRunner.Policy.CONTINUOUS, this::checkAll);
   }
 
@@ -157,7 +162,7 @@ public final class ResignationWriter
   private void begin(LocalMemberLog log, Resignation resignation) {
     if (log.role().isPresent()) {
       // A change that the log would reject must fail now, and not after the wait.
-      commit(log, _ -> validate(log, resignation), List.of());
+      commit(log, List.of(() -> validate(log, resignation)), List.of());
     } else if (!resignation.signsOut()) {
       throw new NotAllowedException("this device is not a member of the database");
     }
@@ -170,7 +175,7 @@ public final class ResignationWriter
             || awaitsDelivery(log.database(), false))) {
       commit(
           log,
-          _ -> cancelInvites(log, resignation),
+          List.of(() -> cancelInvites(log, resignation)),
           log.signOut().recordsOf(log.state(), resignation, true));
     } else {
       write(log, resignation);
@@ -209,37 +214,28 @@ public final class ResignationWriter
 
   /** Writes the entries of a resignation, and deletes its record in the same commit. */
   private void write(LocalMemberLog log, Resignation resignation) {
-    List<Function<LocalMemberLog, List<byte[]>>> steps = new ArrayList<>();
+    List<Supplier<List<byte[]>>> steps = new ArrayList<>();
     if (resignation.demotion().isPresent()) {
-      steps.add(_ -> log.role().isEmpty() ? List.of() : demotion(log, resignation));
+      steps.add(() -> demotion(log, resignation));
     }
     if (resignation.signsOut()) {
-      steps.add(_ -> log.role().isEmpty() ? List.of() : removal(log));
+      steps.add(() -> removal(log));
     }
     commit(log, steps, log.signOut().recordsOf(log.state(), resignation, false));
   }
 
+  /** Commits records, and the entries of each step before which this device still has a role. */
   private void commit(
-      LocalMemberLog log,
-      Function<LocalMemberLog, List<byte[]>> entries,
-      List<StateRecord> records) {
-    commit(log, List.of(entries), records);
-  }
-
-  private void commit(
-      LocalMemberLog log,
-      List<Function<LocalMemberLog, List<byte[]>>> steps,
-      List<StateRecord> records) {
+      LocalMemberLog log, List<Supplier<List<byte[]>>> steps, List<StateRecord> records) {
     List<LocalEdit<?>> edits = new ArrayList<>();
     if (log.role().isPresent()) {
-      steps.forEach(step -> edits.add(MemberLogEdits.appendEntries(log, step)));
+      for (Supplier<List<byte[]>> step : steps) {
+        edits.add(
+            MemberLogEdits.appendEntries(log, _ -> log.role().isEmpty() ? List.of() : step.get()));
+      }
     }
     try {
-      commits.commitNow(edits, records);
-    } catch (RuntimeException e) {
-      // The log is read from the store again, so the documents must follow an in-doubt entry.
-      executor.run(commits::tryRecoverInDoubtCommits);
-      throw e;
+      commits.commitMemberEntries(edits, records);
     } finally {
       log.onSignOutRecordsChanged();
       changes.onLogChanged(log.database());
@@ -251,36 +247,36 @@ public final class ResignationWriter
    * new sign-in delivers the unsent work.
    */
   void finish(LocalMemberLog log) {
-    if (!log.join().owesResignation()) {
+    if (!log.join().owesResignation() || log.join().resignationFailure().isPresent()) {
       return;
     }
     Resignation resignation = log.join().resignation().orElseThrow();
     try {
       write(log, resignation);
     } catch (NotAllowedException e) {
-      abandon(log, resignation, e);
+      dropDemotion(log, resignation, e);
     }
     if (resignation.endsSignIn()) {
       log.join().presentInvitesAgain();
     }
   }
 
-  /** Another decision has arrived during the wait, such as the sign-out of the other owner. */
-  private void abandon(LocalMemberLog log, Resignation resignation, NotAllowedException cause) {
-    if (resignation.signsOut() && resignation.demotion().isPresent()) {
-      try {
-        write(log, Resignation.SIGN_OUT);
-        return;
-      } catch (NotAllowedException e) {
-        cause.addSuppressed(e);
-      }
-    }
-    commit(log, List.of(), log.signOut().deletions());
-    if (log.role().filter(Role::mayWrite).isPresent()) {
-      WARNINGS.warn(
-          "this device keeps its role, because the members have changed since it signed out, left"
+  /**
+   * Gives up a role change that the log rejects because of a decision during the wait. A device
+   * that has left still signs out, so that its next user does not get the rights of the member.
+   */
+  private void dropDemotion(
+      LocalMemberLog log, Resignation resignation, NotAllowedException cause) {
+    boolean mayWrite = log.role().filter(Role::mayWrite).isPresent();
+    write(log, new Resignation(resignation.endsSignIn(), Optional.empty()));
+    if (mayWrite) {
+      String message =
+          "the member of this device keeps its role, because the members have changed since it left"
               + " or stepped down: "
-              + cause.getMessage());
+              + cause.getMessage();
+      WARNINGS.warn(message);
+      events.report(
+          Problem.of(Problem.Kind.ADMIN_CHANGE_VOIDED, message).withScope(log.name().scope()));
     }
   }
 
@@ -394,8 +390,9 @@ public final class ResignationWriter
       preparations.remove(database);
       return false;
     }
-    return log.join().isNextSignInReady()
-        || log.role().isEmpty()
-        || !awaitsDelivery(database, true);
+    return log.join().resignationFailure().isEmpty()
+        && (log.join().isNextSignInReady()
+            || log.role().isEmpty()
+            || !awaitsDelivery(database, true));
   }
 }

@@ -28,7 +28,8 @@ import java.util.function.BiConsumer;
 
 /**
  * Reports each of the {@link VoidedEntries} once to one receiver, in the databases in which this
- * device is an admin. Also reports a void recovery link. Must be used only on the engine thread.
+ * device is an admin. Also reports a void recovery link and a sign-out that the log rejects. Must
+ * be used only on the engine thread.
  */
 public final class VoidedEntryReporter implements MemberLogListener {
   private final MemberLogs logs;
@@ -50,6 +51,13 @@ public final class VoidedEntryReporter implements MemberLogListener {
     Set<Problem> current = new LinkedHashSet<>();
     AddedRecoveryKeys.findAuthorOfVoidKey(log.log(), log.self())
         .ifPresent(author -> current.add(describeVoidLink(log, author)));
+    log.join()
+        .resignationFailure()
+        .ifPresent(
+            message ->
+                current.add(
+                    Problem.of(Problem.Kind.ADMIN_CHANGE_VOIDED, message)
+                        .withScope(log.name().scope())));
     if (log.role().filter(Role::mayInvite).isPresent()) {
       searches
           .computeIfAbsent(log.log(), _ -> new VoidedEntries())

@@ -51,20 +51,15 @@ public record Resignation(boolean signsOut, Optional<Demotion> demotion) {
     return out.array();
   }
 
-  /** Returns empty if the record belongs to another sign-in. */
-  static Optional<Resignation> decode(byte[] record, Cid join) {
-    if (!ByteBuffer.wrap(record, 0, ID_BYTES).equals(ByteBuffer.wrap(join.digest().bytes()))) {
-      return Optional.empty();
-    }
+  static Resignation decode(byte[] record) {
     Set<ScopeId> scopes = new TreeSet<>();
     BlockDigests.decode(record, HEADER_BYTES)
         .forEach(id -> scopes.add(ScopeId.of(id.digest().bytes())));
     int role = record[ID_BYTES + 1];
     Optional<Role> kept =
         role < FIRST_ROLE ? Optional.empty() : Optional.of(Role.values()[role - FIRST_ROLE]);
-    return Optional.of(
-        new Resignation(
-            record[ID_BYTES] == 1,
-            role == KEEPS_ROLE ? Optional.empty() : Optional.of(new Demotion(kept, scopes))));
+    return new Resignation(
+        record[ID_BYTES] == 1,
+        role == KEEPS_ROLE ? Optional.empty() : Optional.of(new Demotion(kept, scopes)));
   }
 }

@@ -18,13 +18,14 @@ import java.util.Optional;
 /**
  * Stores that this device has signed out. The member log alone is not enough: the device of a
  * removed member cannot write its removal, and a concurrent removal of the member voids the entry.
- * The device would then return when its member is reinstated. Also stores the {@link Resignation}
- * whose entries wait. Must be used only on the engine thread.
+ * The device would then return when its member is reinstated. The same record stores a {@link
+ * Resignation} while its entries wait. Must be used only on the engine thread.
  */
 public final class SignOutRecord {
+  private static final int JOIN_BYTES = 32;
+
   private final Store store;
   private final String name;
-  private final String resignationName;
   private final String replacedPrefix;
   private final PublicKey self;
   private final AcceptedInvites invites;
@@ -32,13 +33,12 @@ public final class SignOutRecord {
   SignOutRecord(Store store, ScopeId logScope, PublicKey self, AcceptedInvites invites) {
     this.store = store;
     this.name = StoreSchema.Records.SIGN_OUTS + logScope.hex();
-    this.resignationName = StoreSchema.Records.RESIGNATIONS + logScope.hex();
     this.replacedPrefix = StoreSchema.Records.REPLACED_JOINS + logScope.hex() + "/";
     this.self = self;
     this.invites = invites;
   }
 
-  /** Records durably that the sign-in with a join entry has ended. */
+  /** Records durably that a sign-in has ended, unless the log keeps this device as an owner. */
   public void put(Cid join) {
     store.commit(Batch.ofStates(List.of(StateRecord.put(name, join.digest().bytes()))));
   }
@@ -47,29 +47,32 @@ public final class SignOutRecord {
    * Returns the records for a resignation from the current sign-in, with or without its entries.
    */
   public List<StateRecord> recordsOf(MemberState state, Resignation resignation, boolean waits) {
-    List<StateRecord> records = new ArrayList<>();
     Optional<Cid> join = new Accounts(state).joinOf(self);
-    records.add(
-        waits
-            ? StateRecord.put(resignationName, resignation.encode(join.orElseThrow()))
-            : StateRecord.delete(resignationName));
-    join.filter(_ -> resignation.signsOut())
-        .ifPresent(one -> records.add(StateRecord.put(name, one.digest().bytes())));
-    return records;
-  }
-
-  /** Returns the deletions that cancel a resignation. */
-  public List<StateRecord> deletions() {
-    return List.of(StateRecord.delete(resignationName), StateRecord.delete(name));
+    if (waits) {
+      return List.of(StateRecord.put(name, resignation.encode(join.orElseThrow())));
+    }
+    if (resignation.signsOut() && join.isPresent()) {
+      byte[] digest = join.get().digest().bytes();
+      return List.of(StateRecord.put(name, Arrays.copyOf(digest, JOIN_BYTES + 1)));
+    }
+    return findWaiting(state).isPresent() ? List.of(StateRecord.delete(name)) : List.of();
   }
 
   /** Returns the resignation whose entries this device has not written yet. */
   Optional<Resignation> findWaiting(MemberState state) {
     return new Accounts(state)
         .joinOf(self)
-        .flatMap(
-            join ->
-                store.states().get(resignationName).flatMap(one -> Resignation.decode(one, join)));
+        .flatMap(this::read)
+        .filter(record -> record.length > JOIN_BYTES + 1)
+        .map(Resignation::decode);
+  }
+
+  /** Returns the record, unless the record belongs to another sign-in. */
+  private Optional<byte[]> read(Cid join) {
+    return store
+        .states()
+        .get(name)
+        .filter(record -> Arrays.equals(Arrays.copyOf(record, JOIN_BYTES), join.digest().bytes()));
   }
 
   boolean exists() {
@@ -95,7 +98,10 @@ public final class SignOutRecord {
     return joins;
   }
 
-  /** Returns true if the log lists this device as active in a sign-in that has ended. */
+  /**
+   * Returns true if the log lists this device as active in a sign-in that has ended. Call this
+   * method only if {@link #findWaiting} is empty.
+   */
   boolean isPending(MemberState state) {
     return new Accounts(state)
         .joinOf(self)
@@ -103,13 +109,11 @@ public final class SignOutRecord {
         .isPresent();
   }
 
+  /** The owner whose sign-out an earlier release has stored may have used the device since. */
   private boolean hasEnded(Cid join, MemberState state) {
-    return store
-            .states()
-            .get(name)
-            .filter(ended -> Arrays.equals(ended, join.digest().bytes()))
-            .isPresent()
-        && !state.ownerDevices().contains(self);
+    return read(join)
+        .filter(record -> record.length > JOIN_BYTES || !state.ownerDevices().contains(self))
+        .isPresent();
   }
 
   /**

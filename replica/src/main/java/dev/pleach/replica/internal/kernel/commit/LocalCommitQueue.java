@@ -197,6 +197,19 @@ public final class LocalCommitQueue {
     commitNow(edits, records, Optional.empty());
   }
 
+  /**
+   * Does what {@link #commitNow(List, List)} does, for edits of a member log. The log is read from
+   * the store after a failure, so the documents must follow an in-doubt entry at once.
+   */
+  public void commitMemberEntries(List<LocalEdit<?>> edits, List<StateRecord> records) {
+    try {
+      commitNow(edits, records);
+    } catch (RuntimeException e) {
+      executor.run(this::tryRecoverInDoubtCommits);
+      throw e;
+    }
+  }
+
   /** Commits edits synchronously, of whose blocks a single-use author key signs some. */
   public void commitNow(List<LocalEdit<?>> edits, SigningKey singleUse) {
     commitNow(edits, LocalAuthor.recordsOfSingleUse(singleUse), Optional.of(singleUse));
