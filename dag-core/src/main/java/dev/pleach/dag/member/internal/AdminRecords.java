@@ -132,7 +132,8 @@ record AdminRecords(
                   one ->
                       with(
                           one.subject(),
-                          about(one.subject()).with(one, new Listing(node, one.cutoff(), true))))
+                          amendable(one.subject(), context)
+                              .with(one, new Listing(node, one.cutoff(), true))))
               .orElse(this);
       case EXPIRED_INVITES -> withExpiredInvites(extension.payload().bytes());
       default -> {
@@ -141,6 +142,24 @@ record AdminRecords(
         yield new AdminRecords(revocations, expiredInvites, all, requests);
       }
     };
+  }
+
+  /** Returns the decisions about a subject. The first amendment makes a change of rules one. */
+  private Revocations amendable(Digest subject, CausalContext context) {
+    Revocations known = about(subject);
+    for (var change : extensions.entrySet()) {
+      EntryNode node = change.getKey();
+      if (known.decisions().isEmpty()
+          && change.getValue().type() == Extension.Type.RULES
+          && node.cid().digest().equals(subject)) {
+        return known.withDecision(
+            subject,
+            new RoleAssignment(node, Optional.of(Role.WRITE), new TreeSet<>()),
+            List.of(new Listing(node, RevocationCutoff.NONE.with(CutoffMarker.CURRENT), true)),
+            context);
+      }
+    }
+    return known;
   }
 
   private AdminRecords withExpiredInvites(byte[] ids) {

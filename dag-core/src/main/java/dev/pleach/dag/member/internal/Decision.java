@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * An entry that takes rights from a member or a device. Immutable.
+ * An entry that takes rights from a member or a device, or a {@link RuleDecision}. Immutable.
  *
- * @param subject the id of the member, or the key of the device
+ * @param subject the id of the member, the key of the device, or the entry that changes rules
  * @param remaining the rights that the subject keeps
  * @param earlier the decisions about the subject that are ancestors of this decision
  * @param listings the listing of the entry itself, followed by further listings that belong to the
@@ -54,11 +54,16 @@ record Decision(
     return has(CutoffMarker.CURRENT);
   }
 
+  boolean isAboutRules() {
+    return subject.equals(node().cid().digest());
+  }
+
   /** Returns true if no admin has chosen to limit the subject, so that nothing is revoked. */
   boolean isVoluntary() {
     return has(CutoffMarker.VOLUNTARY)
         || !listings.get(0).isByAdmin()
-        || node().authorization().orElseThrow().isSelfRevocation(node().entry());
+        || (!isAboutRules()
+            && node().authorization().orElseThrow().isSelfRevocation(node().entry()));
   }
 
   /** Returns true if another decision about the same subject is an ancestor of this decision. */

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** A removal or demotion whose undecided collections an admin device may decide. Immutable. */
+/** A removal, demotion or change of rules whose undecided collections may be decided. Immutable. */
 public final class OpenDecision {
   private final Decision decision;
   private final MemberState state;
@@ -50,7 +50,10 @@ public final class OpenDecision {
       PublicKey subject, MemberState state, PublicKey device, List<ScopeId> scopes) {
     List<Decision> all = state.adminRecords().about(Revocations.subjectOf(subject)).decisions();
     List<OpenDecision> found = new ArrayList<>(find(state, device, scopes));
-    found.removeIf(one -> one.devices().stream().noneMatch(any -> any.key().equals(subject)));
+    found.removeIf(
+        one ->
+            one.decision.isAboutRules()
+                || one.devices().stream().noneMatch(any -> any.key().equals(subject)));
     if (!all.isEmpty() && all.get(all.size() - 1).isVoluntary()) {
       found.addAll(
           amendable(
@@ -145,6 +148,12 @@ public final class OpenDecision {
 
   /** Returns the devices that lose a right. */
   public List<Device> devices() {
+    if (decision.isAboutRules()) {
+      return state.members().stream()
+          .filter(member -> !RuleDecision.isExempt(state, member.id()))
+          .flatMap(member -> member.devices().stream())
+          .toList();
+    }
     if (decision.coversAccount()) {
       return new Accounts(state).devicesOf(Cid.ofBlock(decision.subject()));
     }
