@@ -35,6 +35,28 @@ class RevocationScriptsTest {
   }
 
   @Test
+  void readmission_interruptedSyncOfASecondPurge_keepsTheOwnWrites() {
+    assertNoViolation("PURGE+MEMBERS", RevocationScriptsTest::purgeBeforeAndAfterARemoval);
+  }
+
+  private static void purgeBeforeAndAfterARemoval(Script script) {
+    Run run = script.run;
+    script.write(script.admin);
+    script.write(script.admin);
+    script.meet(script.owner, script.admin);
+    PurgeActions.purge(run, script.admin, DocumentLocation.JOBS);
+    MemberActions.changeRole(run, script.owner, script.admin, Optional.empty());
+    script.meet(script.owner, script.admin);
+    script.write(script.owner);
+    PurgeActions.purge(run, script.owner, DocumentLocation.JOBS);
+    script.grant(script.admin, Role.ADMIN);
+    for (int frames = 4; frames <= 8; frames++) {
+      NetworkActions.meetInterrupted(run, script.owner, script.admin, frames);
+      run.conservation.check();
+    }
+  }
+
+  @Test
   void undoOfAPurgedDelete_besideAnotherUndo_doublesNothing() {
     assertNoViolation(
         "DELETE+PURGE+UNDO",
