@@ -15,14 +15,18 @@ import dev.pleach.replica.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that decisions keep or revoke a transaction of Bob as a whole. */
@@ -229,19 +233,89 @@ class RevokedTransactionTest {
     assertFinalSums(60, 40);
   }
 
-  @Test
-  void lostPartBehindAnEditedPart_isReported() {
+  /** A reason why the part in the till cannot be withdrawn. */
+  enum Obstacle {
+    LARGE_PART,
+    LATER_EDIT,
+    KEPT_PART_IN_THE_BANK,
+    ERASURE_IN_THE_BANK
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void lostPart_keptPartCannotBeWithdrawn_isReportedUntilThePartArrives(Obstacle obstacle) {
     TestDevice office = addOffice("*");
-    team.transfer(bob);
-    deposit(bob, "till");
+    transferWith(obstacle, office);
     network.meet(bob, ann);
     team.database(ann).members().revoke("bob");
-    List<Problem.Kind> problems = new ArrayList<>();
-    office.pleach().watchProblems(problem -> problems.add(problem.kind()));
-    network.meet(ann, office);
+    Set<TestDevice> reporting = new HashSet<>();
+    for (TestDevice device : List.of(office, cat)) {
+      device
+          .pleach()
+          .watchProblems(
+              problem -> {
+                if (problem.kind() == Problem.Kind.TRANSACTION_SPLIT) {
+                  reporting.add(device);
+                }
+              });
+    }
 
-    assertThat(team.sum(office, "till")).isEqualTo(61);
-    assertThat(problems).contains(Problem.Kind.TRANSACTION_SPLIT);
+    network.meet(ann, office);
+    assertThat(reporting).contains(office);
+    network.meet(ann, office);
+    network.meet(office, cat);
+    cat.setClockOffset(Duration.ofDays(2));
+    network.pass(Duration.ofHours(1));
+
+    long till = obstacle == Obstacle.LATER_EDIT ? 61 : 60;
+    assertSums(till, 0);
+    assertThat(reporting).contains(cat);
+    cat.setClockOffset(Duration.ZERO);
+    team.database(ann).members().grant("bob", Role.READ, List.of());
+    assertFinalSums(till, 40);
+  }
+
+  private void transferWith(Obstacle obstacle, TestDevice office) {
+    TestDevice phone = team.join("phone", Role.WRITE, "bank");
+    team.database(bob)
+        .runInTransaction(
+            tx -> {
+              tx.collection("till").updateOne(X, Update.inc("sum", -40));
+              tx.collection("bank").updateOne(X, Update.inc("sum", 40));
+              if (obstacle == Obstacle.LARGE_PART) {
+                tx.collection("till").updateOne(X, Update.set("note", "a".repeat(300_000)));
+              } else if (obstacle == Obstacle.KEPT_PART_IN_THE_BANK) {
+                tx.collection("bank").insertOne(Document.of("_id", "receipt"));
+              }
+            });
+    if (obstacle == Obstacle.LATER_EDIT) {
+      deposit(bob, "till");
+    } else if (obstacle == Obstacle.ERASURE_IN_THE_BANK) {
+      team.collection(office, "bank").insertOne(Document.of("_id", "mistake"));
+      team.collection(office, "bank").erase(Filter.eq("_id", "mistake"));
+    } else if (obstacle == Obstacle.KEPT_PART_IN_THE_BANK) {
+      Filter receipt = Filter.eq("_id", "receipt");
+      team.collection(bob, "bank").updateOne(receipt, Update.set("isPrinted", true));
+      team.database(phone).subscriptions("bank").subscribe("receipt", receipt);
+      network.meet(bob, phone);
+      network.meet(phone, office);
+    }
+  }
+
+  @Test
+  void acceptWrites_onlyTheFirstBlockOfALargeEditHasArrived_acceptsTheRest() {
+    byte[] bytes = new byte[300_000];
+    new Random(1).nextBytes(bytes);
+    String scan = HexFormat.of().formatHex(bytes);
+    team.collection(bob, "till").updateOne(X, Update.set("scan", scan));
+    team.meetUntilWaiting(bob, ann);
+    team.database(ann).members().grant("bob", Role.READ, List.of());
+    team.database(ann).members().acceptWrites("bob");
+
+    team.connect();
+
+    assertThat(team.collection(cat, "till").findById("x"))
+        .contains(Document.of("_id", "x", "sum", 100, "scan", scan));
   }
 
   @Test

@@ -80,7 +80,7 @@ public final class SplitPartFinder {
           Block block = histories.read(name, next.orElseThrow());
           reads++;
           TransactionMarker.dependenciesIn(block)
-              .forEach(part -> check(name.documentId(), block.cid(), part).ifPresent(found::add));
+              .forEach(part -> check(name, block, part).ifPresent(found::add));
           next = block.back();
         }
       }
@@ -95,32 +95,39 @@ public final class SplitPartFinder {
    * if the part may be absent on purpose, because this device stores only some documents.
    */
   Optional<SplitPart> check(DocumentId document, Cid block, TransactionMarker.Dependency part) {
-    if (!waiting.isMissingOrRevoked(part)
-        || (waiting.isMissing(part) && !isWhole(part.part().scope()))) {
+    return local
+        .name(document)
+        .filter(_ -> isExpected(part) && !local.corruption().isCorrupt(document))
+        .filter(_ -> local.blocks().contains(document, block))
+        .flatMap(name -> check(name, histories.read(name, block), part));
+  }
+
+  private Optional<SplitPart> check(
+      DocumentName name, Block block, TransactionMarker.Dependency part) {
+    if (!isExpected(part) || !waiting.lacksPart(block, part)) {
       return Optional.empty();
     }
     boolean isRestricted = waiting.hasRestrictedAuthor(part);
-    return local
-        .name(document)
-        .filter(name -> isRestricted || isWhole(name.scope()))
-        .filter(name -> isVisible(name, block))
-        .map(name -> new SplitPart(name, block, part, isRestricted));
+    return (isRestricted || isWhole(name.scope())) && isVisible(name, block)
+        ? Optional.of(new SplitPart(name, block.cid(), part, isRestricted))
+        : Optional.empty();
+  }
+
+  private boolean isExpected(TransactionMarker.Dependency part) {
+    ScopeId scope = part.part().scope();
+    return scopes.find(scope).isPresent() && (!waiting.isMissing(part) || isWhole(scope));
   }
 
   private boolean isWhole(ScopeId scope) {
     return completeness.isComplete(scope) && !PartialScopeRecord.exists(local.store(), scope);
   }
 
-  private boolean isVisible(DocumentName name, Cid cid) {
+  private boolean isVisible(DocumentName name, Block block) {
     DocumentId document = name.documentId();
     return scopes.find(name.scope()).isPresent()
         && !local.hidden().contains(document)
         && !local.corruption().isCorrupt(document)
-        && !waiting.blocksOf(document).contains(cid)
-        && local
-            .blocks()
-            .get(document, cid)
-            .filter(one -> parts.hasEffect(one.block()))
-            .isPresent();
+        && !waiting.blocksOf(document).contains(block.cid())
+        && parts.hasEffect(block);
   }
 }

@@ -67,8 +67,10 @@ final class SplitTransactions {
         transaction.forEach(part -> documents.add(part.document()));
         List<TransactionMarker.Dependency> lacking =
             transaction.stream()
-                .flatMap(part -> TransactionMarker.dependenciesIn(part).stream())
-                .filter(gate::isMissingOrRevoked)
+                .flatMap(
+                    part ->
+                        TransactionMarker.dependenciesIn(part).stream()
+                            .filter(other -> gate.waiting().lacksPart(part, other)))
                 .toList();
         if (!lacking.isEmpty()
             && !tryHide(transaction)
@@ -106,12 +108,13 @@ final class SplitTransactions {
   }
 
   private boolean mayBeUnsubscribed(TransactionMarker.Dependency part) {
-    return gate.isMissing(part) && PartialScopeRecord.exists(local.store(), part.part().scope());
+    return gate.waiting().isMissing(part)
+        && PartialScopeRecord.exists(local.store(), part.part().scope());
   }
 
   /** A part that is absent from a partial scope may be outside the subscriptions. */
   private boolean isLostByDecision(TransactionMarker.Dependency part) {
-    return gate.isLostByDecision(part) && !mayBeUnsubscribed(part);
+    return gate.waiting().hasRestrictedAuthor(part) && !mayBeUnsubscribed(part);
   }
 
   /**

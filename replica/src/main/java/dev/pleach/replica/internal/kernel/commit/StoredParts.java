@@ -9,12 +9,14 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.member.internal.Seen;
 import dev.pleach.port.CorruptDataException;
+import dev.pleach.replica.internal.kernel.access.ScopeAccess;
 import dev.pleach.replica.internal.kernel.scope.BlockOpener;
 import dev.pleach.replica.internal.kernel.scope.HistoryReader;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,8 +60,8 @@ final class StoredParts {
   }
 
   /**
-   * Returns true if the position of a part has only blocks of other edits. A device that is
-   * restored from a snapshot reuses the positions of the commits that the restore has discarded.
+   * Returns true if the position of a part has only blocks of other edits in effect. A device that
+   * is restored from a snapshot reuses the positions of the commits that the restore has discarded.
    *
    * @param nonce the nonce of the transaction
    * @param pending the unwritten blocks of the part's document
@@ -72,6 +74,13 @@ final class StoredParts {
     pending.stream()
         .filter(block -> block.seq() == part.seq() && block.author().equals(dependency.author()))
         .forEach(block -> candidates.add(block.cid()));
+    ScopeAccess access = histories.access(part.scope());
+    if (candidates.size() > 1 && !access.isFullyAuthorized(dependency.author())) {
+      // A decision may keep the other edit, and revoke the part.
+      Set<Block> all = new LinkedHashSet<>(local.blocks().history(part.document()));
+      all.addAll(pending);
+      candidates.removeAll(access.excludedBlocks(List.copyOf(all)));
+    }
     return !candidates.isEmpty()
         && candidates.stream().noneMatch(last -> mayEndPart(part, last, nonce, pending));
   }

@@ -244,9 +244,12 @@ public final class TransactionCutoff {
   }
 
   private boolean isMissing(Chain chain, TransactionMarker.Part part) {
-    AuthorId author = chain.last.orElseThrow().author();
+    Block last = chain.last.orElseThrow();
+    AuthorId author = last.author();
+    var dependency = new TransactionMarker.Dependency(part, author);
     return (!partialScopes.contains(part.scope())
-            && gate.isMissing(new TransactionMarker.Dependency(part, author)))
+            && (gate.waiting().isMissing(dependency)
+                || gate.waiting().isReplaced(dependency, last)))
         || limits.getOrDefault(part.document(), Map.of()).getOrDefault(author, Long.MAX_VALUE)
             < part.seq();
   }

@@ -285,14 +285,26 @@ public final class WaitingDocuments {
     return histories.access(name.scope()).revokedBlocks(List.copyOf(all));
   }
 
-  /** Returns true if a part of a joined scope is not erased, and is absent or revoked. */
-  boolean isMissingOrRevoked(Dependency part) {
-    return isJoined(part) && isLacking(part, Map.of());
+  /**
+   * Returns true if a part of a joined scope is not erased, and is absent or revoked. The part is
+   * also absent if another edit than the transaction with the nonce has its position.
+   */
+  boolean isMissingOrRevoked(Dependency part, long nonce) {
+    return (isJoined(part) && isLacking(part, Map.of())) || isReplaced(part, nonce, Map.of());
   }
 
-  /** Also returns true if another edit than the given transaction has the position of the part. */
-  boolean isMissingOrRevoked(Dependency part, long nonce) {
-    return isMissingOrRevoked(part) || isReplaced(part, nonce, Map.of());
+  /** Returns true if a part that a decrypted block refers to is missing or revoked. */
+  boolean lacksPart(Block block, Dependency part) {
+    return (isJoined(part) && isLacking(part, Map.of())) || isReplaced(part, block);
+  }
+
+  /** Returns true if another edit has the position of a part that a decrypted block refers to. */
+  boolean isReplaced(Dependency part, Block block) {
+    // Each block of a large edit outside a transaction has its own nonce.
+    return !part.part().document().equals(block.document())
+        && TransactionMarker.read(block)
+            .filter(marker -> isReplaced(part, marker.nonce(), Map.of()))
+            .isPresent();
   }
 
   /** Returns true if a part of a joined scope is neither stored nor erased. */
