@@ -78,6 +78,7 @@ class RestoredTransactionTest {
   }
 
   @Test
+  @Tag("extended")
   void revokedPart_keptCommitHasItsPosition_isReportedAndCanBeAccepted() {
     deliverOnlyTheTillPart();
     team.collection(bob, "till").updateOne(X, Update.set("note", "later"));
