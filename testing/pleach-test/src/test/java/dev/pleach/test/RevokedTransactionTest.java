@@ -2,6 +2,7 @@ package dev.pleach.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Role;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -404,12 +406,43 @@ class RevokedTransactionTest {
 
   @Test
   void readById_diskIsFullBeforeTheReevaluation_seesTheWholeTransaction() {
+    List<Digest> whole = fillDiskBeforeTheReevaluation();
+    NetworkInspector.emptyCache(cat.pleach().replica());
+
+    assertSums(60, 40);
+    assertThat(mergeAccounts()).isEqualTo(whole);
+    cat.freeDisk();
+    network.pass(Duration.ofMinutes(2));
+    assertSums(100, 0);
+  }
+
+  @Test
+  void readById_restartBeforeTheReevaluation_seesAPart() {
+    List<Digest> whole = fillDiskBeforeTheReevaluation();
+
+    cat.restart();
+
+    assertThat(mergeAccounts()).contains(whole.get(0)).doesNotContain(whole.get(1));
+  }
+
+  @Test
+  void readById_editBeforeTheReevaluation_seesAPart() {
+    fillDiskBeforeTheReevaluation();
+    cat.freeDisk();
+
+    deposit(cat, "bank");
+
+    assertSums(60, 1);
+    network.pass(Duration.ofMinutes(2));
+    assertSums(100, 1);
+  }
+
+  /** Revokes the bank's part of a transfer on Cat, and returns the earlier states. */
+  private List<Digest> fillDiskBeforeTheReevaluation() {
     team.transfer(bob);
     network.meet(bob, cat);
     team.database(ann).members().grant("bob", Role.WRITE, List.of("till"));
-    Replica replica = cat.pleach().replica();
-    DocumentId account = team.collection(cat, "bank").documentId("x");
-    byte[] whole = network.await(replica.read(account)).orElseThrow().canonicalBytes();
+    List<Digest> whole = mergeAccounts();
     assertSums(60, 40);
     AtomicBoolean isArmed = new AtomicBoolean(true);
     NetworkInspector.onCommit(
@@ -420,14 +453,16 @@ class RevokedTransactionTest {
           }
         });
     network.meet(ann, cat, 200);
-    NetworkInspector.emptyCache(replica);
+    return whole;
+  }
 
-    assertSums(60, 40);
-    assertThat(network.await(replica.read(account)).orElseThrow().canonicalBytes())
-        .isEqualTo(whole);
-    cat.freeDisk();
-    network.pass(Duration.ofMinutes(2));
-    assertSums(100, 0);
+  /** Returns the digests of Cat's two accounts, without using the rows of views. */
+  private List<Digest> mergeAccounts() {
+    return Stream.of("till", "bank")
+        .map(name -> team.collection(ann, name).documentId("x"))
+        .map(id -> network.await(cat.pleach().replica().read(id)).orElseThrow())
+        .map(state -> Digest.sha256(state.canonicalBytes()))
+        .toList();
   }
 
   @Test
