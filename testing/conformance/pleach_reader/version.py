@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from itertools import dropwhile
 
-from . import deletion
+from . import copies, deletion
 from .history import Commit, History, Op
 from .ops import Kind, Path, Type
 
@@ -27,8 +27,9 @@ class Version:
     def current(history: History) -> Version:
         commits = frozenset(history.commits)
         commits -= deletion.hidden_blocks(commits)
+        counting = commits - copies.duplicates(history)
         return Version(
-            history, lambda op: op.commit in commits, deletion.overridden_deletes(commits)
+            history, lambda op: op.commit in counting, deletion.overridden_deletes(commits)
         )
 
     @staticmethod

@@ -15,6 +15,7 @@ import dev.pleach.docdb.Subscriptions;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
+import dev.pleach.replica.CollectionRules;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.internal.MembersHandle;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the removal of a member does not cost other members their edits. */
@@ -247,7 +249,6 @@ class RevertedErasureTest {
   void signOut_overtakesTheAuthorsRebase_mergesTheEditOnce(boolean isDeviceLost) {
     TestDevice dan = team.join("dan", Role.WRITE, "bank");
     TestDevice eve = team.join("eve");
-    List<Problem> problems = watchProblems(team.ann);
     insertAfterErasure(cat);
     demoteBob();
     team.network.meet(bob, cat);
@@ -255,7 +256,7 @@ class RevertedErasureTest {
     team.network.meet(cat, dan);
     team.network.meet(dan, team.ann);
     team.network.meet(team.ann, eve);
-    assertThat(problems).extracting(Problem::peer).contains(Optional.of(cat.peerId()));
+    assertMergedOnce(team.ann);
 
     if (isDeviceLost) {
       cat.stop();
@@ -264,7 +265,7 @@ class RevertedErasureTest {
     }
     team.connect();
 
-    assertMergedOnce(team.ann);
+    assertHasEditOnce(team.ann);
   }
 
   @ParameterizedTest
@@ -439,28 +440,201 @@ class RevertedErasureTest {
     assertThat(team.collection(bob, "bank").findById("later")).isPresent();
   }
 
+  private void assertHasEditOnce(TestDevice device) {
+    Document shown = team.collection(device, "till").findById("x").orElseThrow();
+    assertThat(shown)
+        .isEqualTo(Document.of("_id", "x", "sum", 100, "tags", List.of("a"), "visits", 1));
+  }
+
+  private void setRules() {
+    team.database(team.ann).setRules("till", CollectionRules.NONE.withField("tax", Role.ADMIN));
+    team.connect();
+    team.network.disconnectAll();
+  }
+
+  /** Lets Ann copy the edit of Cat, whose own copy is revoked. */
+  private void copyOnBothDevices() {
+    demoteBob();
+    team.database(team.ann).members().revoke("cat");
+    team.network.meet(bob, cat);
+    team.network.meet(team.ann, bob);
+    assertHasEditOnce(team.ann);
+  }
+
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void grant_afterTheOwnersRebase_reportsOnlyASecondRebase(boolean hasAuthorMerged) {
+  @CsvSource({"false, false", "true, false", "false, true"})
+  void revokedCopy_regainsEffect_countsTheEditOnce(boolean acceptsWrites, boolean hasRules) {
+    if (hasRules) {
+      setRules();
+    }
+    insertAfterErasure(cat);
+    copyOnBothDevices();
+
+    if (acceptsWrites) {
+      team.database(team.ann).members().acceptWrites("cat");
+    } else {
+      team.database(team.ann).members().grant("cat", Role.WRITE, List.of());
+    }
+    team.connect();
+
+    assertThat(team.collection(team.ann, "till").history("x")).as("two copies").hasSize(3);
+    assertHasEditOnce(team.ann);
+    assertHasEditOnce(bob);
+  }
+
+  @Test
+  void revokedCopy_withAFurtherEdit_returnsThatEditAfterAGrant() {
     insertAfterErasure(cat);
     demoteBob();
     team.database(team.ann).members().revoke("cat");
-    if (hasAuthorMerged) {
-      team.network.meet(bob, cat);
-    }
+    team.collection(cat, "till").updateOne(Filter.eq("_id", "x"), Update.inc("visits", 10));
+    team.network.meet(bob, cat);
     team.network.meet(team.ann, bob);
-    assertThat(team.collection(team.ann, "till").findById("x").orElseThrow().int64("visits"))
-        .hasValue(1L);
-    List<Problem> problems = watchProblems(team.ann);
+    assertHasEditOnce(team.ann);
 
     team.database(team.ann).members().grant("cat", Role.WRITE, List.of());
-    team.network.meet(team.ann, cat);
-    team.collection(cat, "till").updateOne(Filter.eq("_id", "x"), Update.set("note", "later"));
     team.connect();
 
-    assertThat(problems)
-        .filteredOn(one -> one.toString().contains("twice"))
-        .hasSize(hasAuthorMerged ? 1 : 0);
+    assertThat(team.collection(team.ann, "till").findById("x").orElseThrow().int64("visits"))
+        .hasValue(11L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void restore_fromBeforeTheRevocation_keepsTheNewerValues(boolean hasRules) {
+    if (hasRules) {
+      setRules();
+    }
+    insertAfterErasure(cat);
+    DeviceSnapshot backup = cat.snapshot();
+    demoteBob();
+    team.connect();
+    team.collection(team.ann, "till").updateOne(Filter.eq("_id", "x"), Update.unset("tags"));
+    team.network.pass(Duration.ofMinutes(1));
+
+    cat.restore(backup);
+    team.connect();
+
+    assertThat(team.collection(team.ann, "till").findById("x"))
+        .contains(Document.of("_id", "x", "sum", 100, "visits", 1));
+    team.network.assertConverged(team.ann, cat);
+  }
+
+  @Test
+  void author_writesBeforeTheCollectionSyncsAndBecomesAReader_keepsBothEdits() {
+    TestDevice dan = team.join("dan", Role.WRITE, "bank");
+    insertAfterErasure(cat);
+    demoteBob();
+    team.network.meet(team.ann, dan);
+    team.network.meet(dan, cat);
+    team.collection(cat, "till").insertOne(Document.of("_id", "x", "paid", true));
+
+    team.database(team.ann).evictCollection("till", UnsentChanges.DISCARD);
+    team.database(team.ann).members().grant("cat", Role.READ, List.of());
+    team.network.meet(team.ann, cat);
+    team.network.meet(bob, cat);
+    team.database(team.ann).createCollection("till");
+    team.connect();
+
+    assertThat(team.collection(team.ann, "till").findById("x"))
+        .contains(
+            Document.of("_id", "x", "sum", 100, "tags", List.of("a"), "visits", 1, "paid", true));
+  }
+
+  @Test
+  void revert_ofTwoErasuresInTurn_countsTheEditOnce() {
+    TestDevice dan = team.join("dan", Role.ADMIN, "*");
+    team.collection(dan, "till").eraseById("x");
+    team.collection(dan, "till").insertOne(Document.of("_id", "x"));
+    team.network.meet(dan, bob);
+    team.network.meet(dan, cat);
+    insertAfterErasure(cat);
+    team.database(dan).members().grant("bob", Role.WRITE, List.of());
+    team.network.meet(dan, cat);
+    assertThat(team.collection(cat, "till").findById("x").orElseThrow().int64("visits"))
+        .hasValue(1L);
+
+    team.database(team.ann).members().grant("dan", Role.WRITE, List.of());
+    team.connect();
+
+    assertHasEditOnce(team.ann);
+  }
+
+  /** Lets Cat write to the collection that replaces the erased one. Only Bob receives the write. */
+  private void insertAfterCollectionErasure() {
+    team.database(bob).eraseCollection("till");
+    team.network.meet(bob, cat);
+    Collection till = team.database(cat).createCollection("till");
+    till.updateOne(Filter.eq("_id", "new"), Update.inc("visits", 1), UpdateOptions.upsert());
+    team.network.meet(bob, cat);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void eraseCollection_revokedAfterTheAuthorHasLeft_returnsTheWriteOnce(boolean staysReader) {
+    TestDevice dan = team.join("dan");
+    insertAfterCollectionErasure();
+    team.network.meet(bob, dan);
+    if (staysReader) {
+      team.database(cat).members().grant("cat", Role.READ, List.of());
+    } else {
+      team.database(cat).members().signOut();
+    }
+    team.network.meet(bob, cat);
+
+    demoteBob();
+    team.connect();
+
+    assertThat(team.collection(team.ann, "till").findById("new"))
+        .contains(Document.of("_id", "new", "visits", 1));
+    team.network.assertConverged(team.ann, bob, dan);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void eraseCollection_revokedWithASecondErasure_returnsTheLastWrite(boolean erasesCollection) {
+    insertAfterCollectionErasure();
+    if (erasesCollection) {
+      team.database(bob).eraseCollection("till");
+    } else {
+      team.collection(bob, "till").eraseById("new");
+    }
+    team.network.meet(bob, cat);
+    Document last = Document.of("_id", "new", "tags", List.of("a"));
+    team.database(cat).createCollection("till").insertOne(last);
+
+    removeBob();
+    cat.restart();
+    team.network.meet(team.ann, cat);
+
+    assertThat(team.collection(team.ann, "till").findById("new")).contains(last);
+  }
+
+  @Test
+  void eraseCollection_revoked_doesNotCopyRevokedWrites() {
+    insertAfterCollectionErasure();
+    team.database(team.ann).members().revoke("cat");
+
+    demoteBob();
+    team.connect();
+
+    assertThat(team.collection(bob, "till").find().toList())
+        .containsExactly(Document.of("_id", "x", "sum", 100));
+  }
+
+  @Test
+  void eraseCollection_revoked_doesNotCopyWritesThatNoAdminHasDecided() {
+    TestDevice dan = team.join("dan", Role.ADMIN, "none");
+    team.join("host", Role.RELAY, "*").stop();
+    insertAfterCollectionErasure();
+    team.network.meet(bob, dan);
+    team.database(dan).members().revoke("cat");
+
+    demoteBob();
+    team.network.meet(dan, bob);
+    team.connect();
+
+    assertThat(team.collection(bob, "till").findById("new")).isEmpty();
   }
 
   @Test
@@ -491,8 +665,7 @@ class RevertedErasureTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void revert_afterTheAuthorHasBecomeAReader_reportsTheEditUntilAGrant(boolean stepsDown) {
-    List<Problem> problems = watchProblems(team.ann);
+  void revert_afterTheAuthorHasBecomeAReader_mergesTheEditOnce(boolean stepsDown) {
     insertAfterErasure(cat);
     if (stepsDown) {
       team.database(cat).members().grant("cat", Role.READ, List.of());
@@ -502,7 +675,7 @@ class RevertedErasureTest {
       team.database(team.ann).members().grant("cat", Role.READ, List.of());
     }
     team.network.meet(team.ann, cat);
-    assertThat(problems).extracting(Problem::peer).contains(Optional.of(cat.peerId()));
+    assertMergedOnce(cat);
 
     team.database(team.ann).members().grant("cat", Role.WRITE, List.of());
     team.connect();

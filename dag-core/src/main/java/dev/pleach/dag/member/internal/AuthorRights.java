@@ -67,6 +67,14 @@ public final class AuthorRights {
     return writes;
   }
 
+  /** Returns true if all writes count only because no admin has decided the collection yet. */
+  public boolean isUndecided() {
+    return writes.isAll()
+        && decisions.stream()
+            .anyMatch(
+                one -> !one.isVoluntary() && one.deniesWriting(scope) && !one.isDecided(scope));
+  }
+
   private Seen findWrites(DeviceRecord row, MemberRecord member) {
     if (!member.hadRole() || !(row.wasActive() || wasAddedDuringRemoval(row))) {
       return accepted.isEmpty() ? Seen.NONE : Seen.of(rows(accepted.stream()));

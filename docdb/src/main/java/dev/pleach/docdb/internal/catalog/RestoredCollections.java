@@ -1,18 +1,25 @@
 package dev.pleach.docdb.internal.catalog;
 
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.DatabaseSecrets;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 
 /**
  * Saves the local edits that a reverted erasure of a collection would hide. A collection that is
  * created after an erasure has a new scope. If the erasure loses its effect, the name denotes the
- * erased scope again, so each device rebases its own edits onto the restored collection. Must be
- * used only on the engine thread.
+ * erased scope again, so the later edits are rebased onto the restored collection. Must be used
+ * only on the engine thread.
  */
 final class RestoredCollections {
   private final Replica replica;
@@ -23,25 +30,30 @@ final class RestoredCollections {
     this.secrets = secrets;
   }
 
-  /** Rebases the hidden edits onto a joined collection, once for each revert of its erasure. */
+  /** Rebases the hidden edits onto a joined collection. Idempotent. */
   CompletionStage<Void> rebaseHiddenEdits(CollectionScope restored) {
-    if (!replica.erasures().hadErasures(restored.id())
-        || !secrets.database().isPrivate()
-        || !secrets.known().hasAll()) {
-      return CompletableFuture.completedFuture(null);
+    CompletionStage<Void> done = CompletableFuture.completedFuture(null);
+    if (!secrets.database().isPrivate() || !secrets.known().hasAll()) {
+      return done;
     }
     String name = restored.name();
-    int next = secrets.timesErased().applyAsInt(name) + 1;
-    DatabaseSecrets hidden = secrets.withErasureCounts(_ -> next);
-    ScopeMembership scope = hidden.membership(name);
-    DocumentIdMapper ids =
-        new DocumentIdMapper(hidden.documentSecret(name), scope.scopeId(), replica.erasures());
-    return replica
-        .erasures()
-        .rebaseScope(
-            scope,
-            restored.id(),
-            (document, history) ->
-                ids.findIdInHistory(document, history).map(restored.idMapper()::originalName));
+    ScopeId previous = restored.id();
+    // The erasures of several successive scopes can be revoked.
+    for (int later = 1; replica.erasures().hadErasures(previous); later++) {
+      int count = secrets.timesErased().applyAsInt(name) + later;
+      DatabaseSecrets hidden = secrets.withErasureCounts(_ -> count);
+      ScopeMembership scope = hidden.membership(name);
+      previous = scope.scopeId();
+      DocumentIdMapper ids =
+          new DocumentIdMapper(hidden.documentSecret(name), previous, replica.erasures());
+      // A document can also be hidden within the hidden scope, and then has no current id.
+      BiFunction<DocumentId, List<Block>, Optional<DocumentName>> targetOf =
+          (document, history) ->
+              ids.findIdInHistory(document, history)
+                  .or(() -> DocumentIdMapper.idOfErased(history))
+                  .map(restored.idMapper()::originalName);
+      done = done.thenCompose(_ -> replica.erasures().rebaseScope(scope, restored.id(), targetOf));
+    }
+    return done;
   }
 }

@@ -80,8 +80,7 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
   private final LostEditsReporter lostEdits;
   private final GenerationHandler generations;
   private final ScopeDiscarder discarder;
-  private final LocalEditRebaser rebaser;
-  private final RevertedErasures reverted;
+  private final HiddenEdits hiddenEdits;
 
   /**
    * The scopes whose lists have unapplied blocks, each with the predicate that selects the
@@ -129,12 +128,11 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
     this.lostEdits = new LostEditsReporter(local, finder, clock);
     this.generations = generations;
     this.discarder = new ScopeDiscarder(local, committer, releaseQuota);
-    this.rebaser = rebaser;
-    this.reverted = new RevertedErasures(local, scopes, finder, rebaser);
+    this.hiddenEdits = new HiddenEdits(local, scopes, finder, rebaser);
   }
 
   /**
-   * Returns the job that rebases the local edits of a hidden scope.
+   * Returns the job that rebases the edits of a hidden scope.
    *
    * @param targetOf returns the name in the restored scope for a hidden document and its history
    */
@@ -142,13 +140,14 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
       ScopeId hidden,
       ScopeId restored,
       BiFunction<DocumentId, List<Block>, Optional<DocumentName>> targetOf) {
-    return new ScopeRebase(local, finder, rebaser, hidden, restored, targetOf);
+    return new ScopeRebase(local, scopes, finder, hiddenEdits, hidden, restored, targetOf);
   }
 
   /** Returns the listener that checks the documents of revoked erasures after each sync. */
   public RestoredDocumentChecker newChecker(
       JobRunner jobs, ReplicaEvents events, RestoredDocumentChecker.Source source) {
-    return new RestoredDocumentChecker(jobs, local, scopes, events, finder, rebaser, this, source);
+    return new RestoredDocumentChecker(
+        jobs, local, scopes, events, finder, hiddenEdits, this, source);
   }
 
   public LostEditsReporter lostEditsReporter() {
@@ -163,7 +162,6 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
   /** Resumes the work that was unfinished when the process ended. */
   public void resume() {
     generations.resume();
-    reverted.reload();
     discarder.unfinished().forEach(scope -> beginDiscard(scope, scopes.find(scope)));
     // Uses a copy, because a scope id caches the last document id derived from it, and the
     // originals stay in memory permanently.
@@ -176,7 +174,6 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
   public void scopeJoined(ScopeId scope) {
     enqueueList(scope);
     if (hasList(scope) || local.tombstones().mayHaveTombstones(scope)) {
-      reverted.reload();
       generations.requestValidation(scope);
       startIfNeeded();
     }
@@ -247,13 +244,12 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
           Objects.requireNonNull(byAuthorization.get(false)),
           Objects.requireNonNull(byAuthorization.get(true)),
           membership.get(),
-          reverted);
+          hiddenEdits);
       batch.removal().put(StateRecord.delete(APPLIED_PREFIX + scope.hex()));
       batch.commit(false);
     } finally {
       local.tombstones().clearPending();
     }
-    reverted.reload();
     generations.requestValidation(scope);
     enqueueList(scope);
   }
@@ -297,10 +293,7 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
   }
 
   boolean isIdle() {
-    return pendingLists.isEmpty()
-        && generations.isIdle()
-        && discarder.isIdle()
-        && reverted.isIdle();
+    return pendingLists.isEmpty() && generations.isIdle() && discarder.isIdle();
   }
 
   private void startIfNeeded() {
@@ -357,8 +350,6 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
       }
     } else if (!discarder.isIdle()) {
       discarder.step();
-    } else if (!reverted.isIdle()) {
-      reverted.step();
     } else if (!generations.isIdle()) {
       generations.step(newBatch());
     }
@@ -449,16 +440,12 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
     return found;
   }
 
-  /** Rebases the edits that this device could not write while it had lost that right. */
+  /** Repeats the rebases of hidden scopes, because the rights of their authors may have changed. */
   @Override
   public void memberLogChanged(DatabaseId database) {
     List<Runnable> due = List.copyOf(postponedRebases.values());
     postponedRebases.clear();
     due.forEach(Runnable::run);
-    reverted.reload();
-    if (!reverted.isIdle()) {
-      job.start();
-    }
   }
 
   /** Runs the rebase of a hidden scope after the next change of a member log. */

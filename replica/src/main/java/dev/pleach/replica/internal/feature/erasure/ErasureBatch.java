@@ -108,7 +108,7 @@ public final class ErasureBatch {
       List<Erasure> unauthorized,
       List<Erasure> authorized,
       ScopeMembership list,
-      RevertedErasures reverted) {
+      HiddenEdits hiddenEdits) {
     Set<ScopeId> scopesToKeep = new HashSet<>();
     Set<DocumentName> namesToKeep = new HashSet<>();
     for (Erasure erasure : unauthorized.isEmpty() ? List.<Erasure>of() : authorized) {
@@ -137,18 +137,7 @@ public final class ErasureBatch {
         .map(DocumentName::scope)
         .distinct()
         .forEach(removal::deleteScanCursors);
-    // If a key was erased several times, only its earliest restored incarnation is visible.
-    Set<DocumentName> successors = new HashSet<>();
-    hiddenByRestored.keySet().forEach(name -> successors.add(Tombstones.nextIncarnation(name)));
-    for (DocumentName name : hiddenByRestored.keySet()) {
-      if (!successors.contains(name)) {
-        for (DocumentName hidden = hiddenByRestored.get(name);
-            hidden != null;
-            hidden = hiddenByRestored.get(hidden)) {
-          reverted.add(hidden, name, removal);
-        }
-      }
-    }
+    hiddenByRestored.values().forEach(hidden -> hiddenEdits.markDue(hidden, removal));
   }
 
   private void undo(

@@ -127,11 +127,16 @@ public final class ErasureWriter {
             erasureListEdit(scopes.require(list.scope()), () -> entries)));
   }
 
-  /** Encodes the observed blocks. The list is truncated if a document has very many authors. */
+  /**
+   * Encodes the observed blocks and the suffix. The list is truncated if a document has very many
+   * authors.
+   */
   private static SeenBlockSet observedBlocks(List<Tip> tips) {
     byte[] observed = SeenBlockSet.of(tips, List.of()).bytes();
     return new SeenBlockSet(
-        Arrays.copyOf(observed, Math.min(observed.length, Erasure.SEEN_BYTES_MAX)));
+        Arrays.copyOf(
+            observed,
+            Math.min(observed.length + SeenBlockSet.SUFFIX_BYTES, Erasure.SEEN_BYTES_MAX)));
   }
 
   private LocalEdit<?> erasureListEdit(

@@ -1,27 +1,31 @@
 package dev.pleach.replica.internal.feature.erasure;
 
+import dev.pleach.crdt.CopyMarker;
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.crdt.Payload;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
+import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.member.Role;
 import dev.pleach.dag.member.internal.Accounts;
-import dev.pleach.dag.member.internal.AuthorRights;
-import dev.pleach.dag.member.internal.Device;
 import dev.pleach.dag.member.internal.MemberState;
 import dev.pleach.dag.walk.internal.Walk;
-import dev.pleach.port.PeerId;
+import dev.pleach.port.Batch;
+import dev.pleach.port.StateRecord;
+import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
-import dev.pleach.replica.internal.kernel.access.ScopeAccess;
+import dev.pleach.replica.internal.kernel.commit.DocumentRemoval;
+import dev.pleach.replica.internal.kernel.scope.HistoryReader;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
+import dev.pleach.replica.internal.kernel.store.StoreSchema;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,244 +33,242 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
- * Decides which device rebases the edits that a revoked erasure has hidden. A rebase is not
- * idempotent, so only one device may be responsible for an edit. That device is the author's device
- * while a rebase by that device can still arrive, and afterwards the first device of the first
- * owner. Must be used only on the engine thread.
+ * Copies the edits that a revoked erasure has hidden to the restored document.
+ *
+ * <p>Each copy lists its source blocks in a {@link CopyMarker}, so the restored document tells
+ * which edits are still missing, and its merge skips a second copy. Later edits inside a skipped
+ * copy are skipped with the copy. A device therefore copies the edits of another author only if
+ * that author may no longer write, and normally copies only after a sync.
+ *
+ * <p>The state record {@code rebase-due/<id of the hidden document>} exists from the revert until
+ * this device has copied its edits. Must be used only on the engine thread.
  */
 final class HiddenEdits {
+  private static final String DUE_PREFIX = StoreSchema.Records.PENDING_REBASES;
+  private static final int OWNER_REBASE_KIND = 2;
+
   private final LocalStore local;
   private final Scopes scopes;
+  private final HistoryReader histories;
   private final UnseenEditFinder finder;
   private final LocalEditRebaser rebaser;
 
   HiddenEdits(LocalStore local, Scopes scopes, UnseenEditFinder finder, LocalEditRebaser rebaser) {
     this.local = local;
     this.scopes = scopes;
+    this.histories = new HistoryReader(local, scopes);
     this.finder = finder;
     this.rebaser = rebaser;
   }
 
-  /**
-   * Rebases the edits for which this device is responsible.
-   *
-   * @return a device for which other edits wait
-   */
-  Optional<PeerId> rebase(RestoredDocument document, LocalMemberLog log) {
-    MemberState state = log.state();
-    boolean isFirstOwner = firstOwnerDevice(state).equals(Optional.of(log.self()));
-    boolean mayWrite = log.role().filter(Role::mayWrite).isPresent();
-    List<Block> own = new ArrayList<>();
-    List<Block> ofFormerDevices = new ArrayList<>();
-    Optional<PeerId> awaited = Optional.empty();
+  /** Adds the record for a document that a revert hides, if this device has edited the document. */
+  void markDue(DocumentName hidden, DocumentRemoval revert) {
+    if (hasLocalEdits(hidden.documentId())) {
+      revert.put(StateRecord.put(DUE_PREFIX + hidden.documentId().hex(), new byte[0]));
+    }
+  }
+
+  boolean hasLocalEdits(DocumentId document) {
+    return local.rows().tips(document).stream().anyMatch(tip -> finder.isLocalAuthor(tip.author()));
+  }
+
+  /** Copies the edits of a hidden incarnation like {@link #copy}, and returns the other edits. */
+  List<Block> restore(RestoredDocument document, boolean takesOver) {
     DocumentId hidden = document.hidden().documentId();
-    boolean isDue = RevertedErasures.hasRecord(local, hidden);
-    Map<PublicKey, Boolean> isResponsible = new HashMap<>();
-    for (Block block : findPending(document, log, isDue)) {
-      Optional<PublicKey> device = state.device(block.author());
-      if (finder.isLocalAuthor(block.author())) {
-        own.add(block);
-      } else if (device
-          .filter(
-              key -> isResponsible.computeIfAbsent(key, _ -> mayStillRebase(key, document, log)))
-          .isPresent()) {
-        awaited = device.map(PeerId::new);
-      } else if (isFirstOwner) {
-        ofFormerDevices.add(block);
-      } else {
-        awaited = firstOwnerDevice(state).map(PeerId::new);
-      }
-    }
-    if (!own.isEmpty() && mayWrite) {
-      rebaser.rebaseOwn(document, own);
-    }
-    if (isDue && mayWrite) {
-      RevertedErasures.deleteRecord(local, hidden);
-    }
-    if (!ofFormerDevices.isEmpty()) {
-      rebaser.rebaseForOthers(document, ofFormerDevices);
-    }
-    return awaited;
-  }
-
-  /**
-   * Returns true if a rebase by a device would take effect, although this device may not have
-   * received the rebase yet. The writes of a device without a role count until an admin lists them.
-   * Such a device has no rebase only if the device has signed out before learning of the
-   * revocation.
-   */
-  private static boolean mayStillRebase(
-      PublicKey device, RestoredDocument document, LocalMemberLog log) {
-    MemberState state = log.state();
-    ScopeId scope = document.name().scope();
-    // A reader stays responsible, because a grant would give its own rebase effect.
-    if (state.role(device).isPresent()) {
-      return true;
-    }
-    Set<AuthorId> authors = new HashSet<>();
-    state.members().stream()
-        .flatMap(member -> member.devices().stream())
-        .filter(one -> one.key().equals(device))
-        .forEach(one -> authors.addAll(one.authors()));
-    if (!authors.stream().allMatch(one -> state.counting(one, scope).isAll())) {
-      return false;
-    }
-    MemberState known = log.log().afterLastEntryOf(authors::contains);
-    AuthorRights eraser = known.rights(document.eraser(), document.list());
-    return known.role(device).isPresent() || eraser.hasLostRole() || !eraser.writes().isAll();
-  }
-
-  private static Optional<PublicKey> firstOwnerDevice(MemberState state) {
-    return state.members().stream()
-        .flatMap(member -> member.devices().stream())
-        .map(Device::key)
-        .filter(key -> state.role(key).equals(Optional.of(Role.OWNER)))
-        .findFirst();
-  }
-
-  /**
-   * Returns the valid blocks of the hidden document that no device has rebased, in causal order.
-   *
-   * @param isDue true if this device has postponed its rebase, so that its writes to the restored
-   *     document are no evidence of a rebase
-   */
-  private List<Block> findPending(RestoredDocument document, LocalMemberLog log, boolean isDue) {
-    DocumentId hidden = document.hidden().documentId();
-    if (local.name(hidden).isEmpty()) {
-      return List.of();
-    }
-    List<Block> history = local.blocks().history(hidden);
-    ScopeAccess access = scopes.access(document.hidden().scope());
-    Set<Cid> revoked = access.revokedBlocks(history);
-    Set<AuthorId> finished = new HashSet<>();
-    local.rows().tips(hidden).stream()
-        .filter(tip -> !(isDue && finder.isLocalAuthor(tip.author())))
-        .filter(tip -> hasRebased(tip, document, log))
-        .forEach(tip -> finished.add(tip.author()));
-    List<Block> pending = new ArrayList<>(history);
-    pending.removeIf(block -> revoked.contains(block.cid()) || finished.contains(block.author()));
-    rebaser
-        .rebasedBlocks(hidden)
-        .ifPresent(rebased -> pending.removeIf(block -> rebased.contains(block.tip())));
+    String record = DUE_PREFIX + hidden.hex();
+    boolean isDue = local.store().states().get(record).isPresent();
+    List<Block> pending =
+        findPending(document.hidden(), document.target(), !document.seen().hasSuffix(), isDue);
     if (!pending.isEmpty()) {
-      markersOf(document)
-          .forEach(marker -> pending.removeIf(block -> marker.blocks().contains(block.tip())));
-    }
-    return Collections.unmodifiableList(pending);
-  }
-
-  boolean isRebasedByOwner(RestoredDocument document) {
-    return local.name(document.hidden().documentId()).isPresent()
-        && markersOf(document).findAny().isPresent();
-  }
-
-  private Stream<RebaseMarker> markersOf(RestoredDocument document) {
-    DocumentId list = ScopeMembership.erasureListName(document.list()).documentId();
-    List<Block> blocks = local.blocks().history(list);
-    return blocks.stream()
-        .filter(scopes.access(document.list()).erasureFilter(() -> blocks))
-        .flatMap(block -> RebaseMarker.of(block).stream())
-        .filter(marker -> marker.hidden().equals(document.hidden().documentId()));
-  }
-
-  /**
-   * Returns true if an owner has rebased an edit, and the rebase that its author made before
-   * learning of its removal has regained effect.
-   */
-  boolean isRebasedTwice(RestoredDocument document, LocalMemberLog log) {
-    DocumentId hidden = document.hidden().documentId();
-    if (!isRebasedByOwner(document)) {
-      return false;
-    }
-    List<RebaseMarker> markers = markersOf(document).toList();
-    Map<AuthorId, Tip> rebased = new HashMap<>();
-    for (Block block : local.blocks().history(hidden)) {
-      if (markers.stream().anyMatch(marker -> marker.blocks().contains(block.tip()))) {
-        rebased.put(block.author(), block.tip());
+      List<Block> list =
+          local.blocks().history(ScopeMembership.erasureListName(document.list()).documentId());
+      Predicate<Block> takesEffect = scopes.access(document.list()).erasureFilter(() -> list);
+      for (Block entry : list) {
+        SeenBlockSet rebased =
+            takesEffect.test(entry) ? rebasedByOwner(entry, hidden) : SeenBlockSet.NONE;
+        pending.removeIf(block -> rebased.contains(block.tip()));
       }
     }
-
-    return rebased.values().stream()
-        .anyMatch(
-            tip ->
-                laterWrites(tip, tip.author()::equals, document, log)
-                    .anyMatch(
-                        entries ->
-                            !endsRole(
-                                entries, state -> state.role(tip.author()).isPresent(), log)));
+    List<Block> others = copy(document.hidden(), document.target(), pending, takesOver);
+    if (isDue) {
+      local.store().commit(Batch.ofStates(List.of(StateRecord.delete(record))));
+    }
+    return others;
   }
 
   /**
-   * Finds the valid writes of some authors to the restored document that have followed a hidden
-   * block. Returns for each write the entries of the member log that were received in between.
+   * Reads the payload {@code [2, document id, blocks]} of an erasure list, in which an earlier
+   * release has listed the blocks that an owner has copied.
    */
-  private Stream<List<Block>> laterWrites(
-      Tip hidden, Predicate<AuthorId> authors, RestoredDocument document, LocalMemberLog log) {
-    List<Block> history = local.blocks().history(document.target().documentId());
-    Set<Cid> excluded = scopes.access(document.target().scope()).excludedBlocks(history);
-    List<Cid> before = authority(document.hidden().documentId(), hidden);
-    return history.stream()
-        .filter(block -> authors.test(block.author()) && !excluded.contains(block.cid()))
-        .map(block -> block.fields().authority())
-        .distinct()
-        .map(after -> entriesBetween(before, after, log))
-        .filter(entries -> !entries.isEmpty());
+  private static SeenBlockSet rebasedByOwner(Block entry, DocumentId hidden) {
+    return DagCbor.decodeLenient(
+            entry.payload(),
+            Block.PAYLOAD_BYTES_MAX,
+            in -> {
+              in.startList();
+              long _ = in.int64("kind", OWNER_REBASE_KIND, OWNER_REBASE_KIND);
+              DocumentId id = DocumentId.of(in.bytesOf("document id", hidden.bytes().length));
+              SeenBlockSet blocks = new SeenBlockSet(in.bytes("blocks", Erasure.SEEN_BYTES_MAX));
+              in.endList();
+              return id.equals(hidden) ? blocks : SeenBlockSet.NONE;
+            })
+        .value()
+        .orElse(SeenBlockSet.NONE);
   }
 
-  private static boolean endsRole(
-      List<Block> entries, Predicate<MemberState> hasRole, LocalMemberLog log) {
-    return entries.stream()
-        .anyMatch(
-            entry ->
-                !hasRole.test(log.log().at(List.of(entry.cid())))
-                    && hasRole.test(log.log().at(entry.links())));
+  /**
+   * Returns the valid edits of a hidden document that have no copy in effect, in causal order.
+   *
+   * @param mayBeUnmarked true if an earlier release may have copied edits without a marker
+   * @param isDue true if this device has not copied its edits yet, so that its writes to the
+   *     restored document are no evidence of a copy
+   */
+  List<Block> findPending(
+      DocumentName hidden, DocumentName restored, boolean mayBeUnmarked, boolean isDue) {
+    DocumentId id = hidden.documentId();
+    DocumentName target = local.tombstones().current(restored);
+    List<Block> history = histories.read(id);
+    if (history.isEmpty() || target.equals(hidden)) {
+      return new ArrayList<>();
+    }
+    List<Block> written = histories.read(target.documentId());
+    Set<Cid> excluded = histories.hiddenBlocks(target.documentId());
+    Set<Long> copied = CopyMarker.copiedSources(LocalEditRebaser.merge(target, written, excluded));
+    Set<Long> listed = new HashSet<>();
+    written.forEach(block -> markerOf(block).ifPresent(marker -> listed.addAll(marker.sources())));
+    List<Block> valid = written.stream().filter(one -> !excluded.contains(one.cid())).toList();
+    Set<AuthorId> finished = new HashSet<>();
+    for (Tip tip : local.rows().tips(id)) {
+      if (mayBeUnmarked
+          && !(isDue && finder.isLocalAuthor(tip.author()))
+          && hasUnmarkedCopy(hidden, tip, valid)) {
+        finished.add(tip.author());
+      }
+    }
+    history.stream()
+        .filter(block -> listed.contains(CopyMarker.keyOf(block.cid())))
+        .forEach(block -> finished.remove(block.author()));
+    // A recorded copy was lost if the erasure has taken effect again in the meantime.
+    SeenBlockSet recorded =
+        rebaser
+            .rebasedBlocks(id)
+            .filter(_ -> hasLocalEdits(target.documentId()))
+            .orElse(SeenBlockSet.NONE);
+    Set<Cid> revoked = histories.revokedBlocks(id);
+    List<Block> pending = new ArrayList<>(history);
+    pending.removeIf(
+        block ->
+            revoked.contains(block.cid())
+                || copied.contains(CopyMarker.keyOf(block.cid()))
+                || finished.contains(block.author())
+                || recorded.contains(block.tip())
+                || Payload.of(block).ops().isEmpty()
+                // The sources of a copy are in a later hidden document, and are copied from there.
+                || markerOf(block).isPresent());
+    return pending;
+  }
+
+  static Optional<CopyMarker> markerOf(Block opened) {
+    return CopyMarker.in(Payload.of(opened));
   }
 
   /**
    * Returns true if the device of a hidden tip has written the restored document afterwards. An
-   * author's rebase has no marker, but precedes the author's other writes to the restored document.
+   * earlier release writes no marker, but its copy precedes the other writes of the device.
    */
-  private boolean hasRebased(Tip hiddenTip, RestoredDocument document, LocalMemberLog log) {
+  private boolean hasUnmarkedCopy(DocumentName hidden, Tip tip, List<Block> written) {
+    LocalMemberLog log = scopes.logOf(hidden.scope()).orElseThrow();
     Accounts accounts = new Accounts(log.state());
-    AuthorId editor = hiddenTip.author();
-    return laterWrites(
-            hiddenTip,
-            author ->
-                accounts.deviceOf(author).equals(accounts.deviceOf(editor))
-                    && accounts.isRetired(author) == accounts.isRetired(editor),
-            document,
-            log)
-        .findAny()
-        .isPresent();
+    DocumentId logId = log.name().documentId();
+    List<Block> before =
+        read(logId, read(hidden.documentId(), List.of(tip.cid())).get(0).fields().authority());
+    return written.stream()
+        .filter(
+            block ->
+                accounts.deviceOf(block.author()).equals(accounts.deviceOf(tip.author()))
+                    && accounts.isRetired(block.author()) == accounts.isRetired(tip.author())
+                    && markerOf(block).isEmpty())
+        .map(block -> block.fields().authority())
+        .distinct()
+        .anyMatch(
+            after ->
+                !Walk.missing(
+                        read(logId, after),
+                        before,
+                        Block.TOPOLOGICAL,
+                        entry -> read(logId, entry.links()))
+                    .isEmpty());
   }
 
   /**
-   * Returns true if this device has had no role at some time after an edit of a hidden document, so
-   * that an owner may have rebased the edit.
+   * Copies the given edits for which this device is responsible, in separate durable commits.
+   *
+   * @param takesOver true to include the edits of the authors who may no longer write
+   * @return the other edits
+   * @throws NotAllowedException if this device may not write the copy
    */
-  boolean mayBeRebasedByOwner(DocumentName hidden) {
-    DocumentId id = hidden.documentId();
-    LocalMemberLog log =
-        scopes.require(hidden.scope()).closedDatabase().map(scopes.logs()::log).orElse(null);
-    return log != null
-        && local.rows().tips(id).stream()
-            .filter(tip -> finder.isLocalAuthor(tip.author()))
-            .map(tip -> entriesBetween(authority(id, tip), log.log().heads(), log))
-            .anyMatch(
-                entries -> endsRole(entries, state -> state.role(log.self()).isPresent(), log));
+  List<Block> copy(
+      DocumentName hidden, DocumentName target, List<Block> pending, boolean takesOver) {
+    Map<AuthorId, Boolean> isResponsible = new HashMap<>();
+    List<Block> selected = new ArrayList<>();
+    List<Block> others = new ArrayList<>();
+    for (Block block : pending) {
+      boolean isSelected =
+          isResponsible.computeIfAbsent(
+              block.author(),
+              author ->
+                  finder.isLocalAuthor(author)
+                      || (takesOver && needsTakeover(author, hidden.scope(), target.scope())));
+      (isSelected ? selected : others).add(block);
+    }
+    for (int from = 0; from < selected.size(); from += CopyMarker.SOURCES_MAX) {
+      copyFirst(hidden, target, selected.subList(from, selected.size()));
+    }
+    return others;
   }
 
-  private List<Block> entriesBetween(List<Cid> earlier, List<Cid> later, LocalMemberLog log) {
-    DocumentId id = log.name().documentId();
-    return Walk.missing(
-        read(id, later), read(id, earlier), Block.TOPOLOGICAL, entry -> read(id, entry.links()));
+  /**
+   * Returns true if an author may no longer write. While a collection is undecided, an admin may
+   * still revoke the author's edits, and a copy would escape that revocation.
+   */
+  boolean needsTakeover(AuthorId author, ScopeId hidden, ScopeId restored) {
+    MemberState state = scopes.logOf(restored).orElseThrow().state();
+    return !state.mayWrite(author, restored) && !state.rights(author, hidden).isUndecided();
   }
 
-  private List<Cid> authority(DocumentId document, Tip tip) {
-    return local.blocks().require(document, tip.cid()).block().fields().authority();
+  /** Copies as many of the first edits as one marker can list. */
+  private void copyFirst(DocumentName hidden, DocumentName target, List<Block> edits) {
+    List<Block> sources = edits.subList(0, Math.min(edits.size(), CopyMarker.SOURCES_MAX));
+    List<Block> history = histories.read(hidden.documentId());
+    Set<Cid> excluded = histories.revokedBlocks(hidden.documentId());
+    edits.subList(sources.size(), edits.size()).forEach(later -> excluded.add(later.cid()));
+    DocumentSnapshot with = LocalEditRebaser.merge(hidden, history, excluded).snapshot();
+    sources.forEach(source -> excluded.add(source.cid()));
+    DocumentSnapshot without = LocalEditRebaser.merge(hidden, history, excluded).snapshot();
+    CopyMarker marker =
+        new CopyMarker(
+            rankOf(sources, target),
+            sources.stream().map(source -> CopyMarker.keyOf(source.cid())).toList());
+    rebaser.commit(
+        target,
+        (editor, now) -> {
+          if (with.exists() || now.exists()) {
+            marker.redo(without, with, now, editor);
+          }
+        },
+        List.of());
+  }
+
+  private int rankOf(List<Block> sources, DocumentName target) {
+    if (scopes.access(target.scope()).hasRules()
+        && scopes.logOf(target.scope()).orElseThrow().role().filter(Role::mayInvite).isEmpty()) {
+      return CopyMarker.UNPRIVILEGED;
+    }
+    return sources.stream().allMatch(source -> finder.isLocalAuthor(source.author()))
+        ? CopyMarker.OWN
+        : CopyMarker.TAKEOVER;
   }
 
   private List<Block> read(DocumentId document, List<Cid> cids) {

@@ -4,9 +4,12 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.Tip;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
+import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.internal.kernel.scheduling.BackgroundJob;
+import dev.pleach.replica.internal.kernel.scope.Scopes;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
 import dev.pleach.replica.internal.kernel.store.StoreSchema;
 import java.nio.ByteBuffer;
@@ -16,19 +19,22 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * Rebases the local edits of a scope that a reverted erasure has hidden onto the restored scope,
- * one document per step. Both scopes must be joined. Must be used only on the engine thread.
+ * Rebases the edits of a scope that a reverted erasure has hidden onto the restored scope. Devices
+ * no longer sync the hidden scope, so each writer that stores the scope also takes over the edits
+ * of the authors who may no longer write. Must be used only on the engine thread.
  *
  * <p>The state record {@code rebased-scope/<hidden scope>} contains the erasure count (8 bytes)
  * that the restored scope had when the last complete run began.
  */
-public final class ScopeRebase implements BackgroundJob {
+public final class ScopeRebase {
   private static final String RECORD = StoreSchema.Records.REBASED_SCOPES;
 
   private final LocalStore local;
+  private final Scopes scopes;
   private final UnseenEditFinder finder;
-  private final LocalEditRebaser rebaser;
+  private final HiddenEdits edits;
   private final ScopeId hidden;
+  private final ScopeId restored;
   private final byte[] erasureCount;
   private final BiFunction<DocumentId, List<Block>, Optional<DocumentName>> targetOf;
   private byte[] next = new byte[0];
@@ -36,36 +42,68 @@ public final class ScopeRebase implements BackgroundJob {
 
   ScopeRebase(
       LocalStore local,
+      Scopes scopes,
       UnseenEditFinder finder,
-      LocalEditRebaser rebaser,
+      HiddenEdits edits,
       ScopeId hidden,
       ScopeId restored,
       BiFunction<DocumentId, List<Block>, Optional<DocumentName>> targetOf) {
     this.local = local;
+    this.scopes = scopes;
     this.finder = finder;
-    this.rebaser = rebaser;
+    this.edits = edits;
     this.hidden = hidden;
+    this.restored = restored;
     this.targetOf = targetOf;
     long count = local.tombstones().removals(restored).erasures();
     this.erasureCount = ByteBuffer.allocate(Long.BYTES).putLong(count).array();
   }
 
-  /** Returns true if the hidden scope has documents, and no run has completed since the revert. */
-  public boolean isDue() {
-    return !local.rows().pageOfScope(hidden, new byte[0], 1).isEmpty()
-        && local
-            .store()
-            .states()
-            .get(RECORD + hidden.hex())
-            .filter(done -> Arrays.equals(done, erasureCount))
-            .isEmpty();
+  public ScopeId restored() {
+    return restored;
   }
 
-  @Override
-  public boolean step() {
+  /** Returns true if the hidden scope has documents, and the restored scope is joined. */
+  public boolean isNeeded() {
+    return scopes.find(restored).isPresent()
+        && !local.tombstones().isScopeErased(hidden)
+        && !local.rows().pageOfScope(hidden, new byte[0], 1).isEmpty();
+  }
+
+  /** Returns false if the erasure has taken effect again, so that the later scope is in use. */
+  public boolean isHidden() {
+    return !local.tombstones().isScopeErased(restored);
+  }
+
+  /** Returns true if no run has completed since the revert. */
+  public boolean isDue() {
+    return local
+        .store()
+        .states()
+        .get(RECORD + hidden.hex())
+        .filter(done -> Arrays.equals(done, erasureCount))
+        .isEmpty();
+  }
+
+  /**
+   * Returns a job that rebases one document per step. The hidden scope must be joined, and runs
+   * must not overlap.
+   *
+   * @param isSynced true if the restored scope has the copies of other devices
+   */
+  public BackgroundJob newRun(boolean isSynced) {
+    next = new byte[0];
+    wasRefused = false;
+    // The write rule is not applied to the hidden scope, so its blocks may violate the rule.
+    boolean takesOver = isSynced && !scopes.access(restored).hasRules();
+    boolean isDue = isDue();
+    return () -> isNeeded() && step(isDue, takesOver);
+  }
+
+  private boolean step(boolean isDue, boolean takesOver) {
     List<DocumentId> page = local.rows().pageOfScope(hidden, next, 1);
     if (page.isEmpty()) {
-      if (!wasRefused) {
+      if (isDue && !wasRefused) {
         local
             .store()
             .commit(Batch.ofStates(List.of(StateRecord.put(RECORD + hidden.hex(), erasureCount))));
@@ -74,14 +112,23 @@ public final class ScopeRebase implements BackgroundJob {
     }
     DocumentId document = page.get(0);
     finder.refreshAuthors();
-    List<Block> history = finder.historyIfUnseen(document, SeenBlockSet.NONE);
-    if (!history.isEmpty()) {
-      targetOf
-          .apply(document, history)
-          .ifPresent(
-              target ->
-                  wasRefused |=
-                      !rebaser.rebaseAfterRevert(local.name(document).orElseThrow(), target));
+    if (local.rows().tips(document).stream()
+        .map(Tip::author)
+        .anyMatch(
+            author ->
+                finder.isLocalAuthor(author)
+                    || (takesOver && edits.needsTakeover(author, hidden, restored)))) {
+      DocumentName name = local.name(document).orElseThrow();
+      try {
+        targetOf
+            .apply(document, finder.history(document))
+            .ifPresent(
+                target ->
+                    edits.copy(
+                        name, target, edits.findPending(name, target, true, isDue), takesOver));
+      } catch (NotAllowedException _) {
+        wasRefused = true;
+      }
     }
     next = Arrays.copyOf(document.bytes(), document.bytes().length + 1);
     return true;

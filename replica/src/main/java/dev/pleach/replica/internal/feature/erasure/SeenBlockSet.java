@@ -34,6 +34,9 @@ public record SeenBlockSet(byte[] bytes) {
 
   private static final int HEADER_BYTES = 2 * Integer.BYTES + 1;
 
+  /** The number of zero bytes after the tips of an erasure that no earlier release has received. */
+  static final int SUFFIX_BYTES = 2;
+
   public static final SeenBlockSet NONE = new SeenBlockSet(new byte[0]);
 
   /**
@@ -65,6 +68,11 @@ public record SeenBlockSet(byte[] bytes) {
 
   private static int first4(long prefix) {
     return (int) (prefix >>> Integer.SIZE);
+  }
+
+  /** Returns true if a set that lists only tips ends with the {@link #SUFFIX_BYTES}. */
+  boolean hasSuffix() {
+    return bytes.length % (HEADER_BYTES + Integer.BYTES) == SUFFIX_BYTES;
   }
 
   /** Returns true if the block is in this set. */

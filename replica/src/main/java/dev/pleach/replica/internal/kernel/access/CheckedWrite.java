@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.kernel.access;
 
 import dev.pleach.crdt.ContainerRef;
+import dev.pleach.crdt.CopyMarker;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.Payload;
@@ -40,6 +41,9 @@ record CheckedWrite(Block block, Payload payload, Cid member, Role role) {
                 + (isDelete ? "', and so does deleting a document" : "'"));
       }
     }
+    if (needsAdminForCopy()) {
+      return forbid("only an admin may write a copy that replaces other copies");
+    }
     if (role.mayInvite() || !content.needsCreator()) {
       return Optional.empty();
     }
@@ -56,6 +60,11 @@ record CheckedWrite(Block block, Payload payload, Cid member, Role role) {
                 + " documents is generated or begins with '"
                 + prefix
                 + "'");
+  }
+
+  /** A privileged copy can hide an earlier write, which the rules may protect. */
+  boolean needsAdminForCopy() {
+    return !role.mayInvite() && CopyMarker.in(payload).filter(CopyMarker::isPrivileged).isPresent();
   }
 
   Optional<String> forbid(String reason) {

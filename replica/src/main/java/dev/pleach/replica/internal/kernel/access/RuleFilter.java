@@ -306,6 +306,7 @@ final class RuleFilter {
     Optional<Value> id =
         rule.idSecret().filter(_ -> !write.payload().ops().isEmpty()).flatMap(search);
     return !rule.allows(write.member(), write.role(), write.payload(), id)
+        || (checksDrops && write.needsAdminForCopy())
         || (checksDrops
             && id.isPresent()
             && write.mayRemoveEntry()
