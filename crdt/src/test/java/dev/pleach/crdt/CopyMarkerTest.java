@@ -137,6 +137,29 @@ class CopyMarkerTest {
   }
 
   @Example
+  void concurrentCopies_ofDifferentPushesOntoAMissingList_keepBothElements() {
+    Replica one = device(1);
+    Replica other = device(2);
+    copy(one, CopyMarker.OWN, List.of(7L), editor -> editor.push(LIST, List.of(Value.of(1))));
+    copy(other, CopyMarker.OWN, List.of(8L), editor -> editor.push(LIST, List.of(Value.of(2))));
+
+    assertThat(((Value.ListValue) one.pull(other).get("list")).values())
+        .containsExactlyInAnyOrder(Value.of(1), Value.of(2));
+  }
+
+  @Example
+  void concurrentCopies_ofDifferentWholeLists_conflict() {
+    Replica one = device(1);
+    Replica other = device(2);
+    Value first = Value.of(List.of(Value.of(1)));
+    Value second = Value.of(List.of(Value.of(2)));
+    copy(one, CopyMarker.OWN, List.of(7L), editor -> editor.set(LIST, first));
+    copy(other, CopyMarker.OWN, List.of(8L), editor -> editor.set(LIST, second));
+
+    assertThat(one.pull(other).snapshot().conflicts(LIST)).containsExactlyInAnyOrder(first, second);
+  }
+
+  @Example
   void writesAfterASkippedCopy_takeEffect() {
     Replica later = withList(2);
     later.edit(
