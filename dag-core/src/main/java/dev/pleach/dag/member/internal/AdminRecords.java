@@ -122,6 +122,7 @@ record AdminRecords(
   AdminRecords withExtension(EntryNode node, Extension extension, CausalContext context) {
     boolean isByRelay = node.authorization().orElseThrow().role() == Role.RELAY;
     if (!listing(node, RevocationCutoff.NONE, context).isByAdmin()
+        && extension.type() != Extension.Type.PROPOSAL
         && !(isByRelay && extension.type() == Extension.Type.HOST)) {
       return this;
     }

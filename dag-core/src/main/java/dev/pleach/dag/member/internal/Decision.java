@@ -94,6 +94,21 @@ record Decision(
     return listings.stream().anyMatch(listing -> accepts(listing) && listing.decides(scope));
   }
 
+  /** Returns true if an admin device has decided a collection from its own copy. */
+  boolean isDecidedByHolder(ScopeId scope) {
+    return listings.stream()
+        .anyMatch(
+            one -> accepts(one) && one.decides(scope) && !one.cutoff().has(CutoffMarker.ADOPTED));
+  }
+
+  /** Returns true if one listing decides all collections. */
+  boolean isDecidedEverywhere() {
+    return listings.stream()
+        .filter(this::accepts)
+        .flatMap(one -> one.cutoff().items(CutoffMarker.UNDECIDED).stream())
+        .anyMatch(scopes -> scopes.length == 0);
+  }
+
   boolean deniesWriting(ScopeId scope) {
     return !remaining.mayWrite(scope) && grants.stream().noneMatch(grant -> grant.mayWrite(scope));
   }
