@@ -78,8 +78,7 @@ public record Problem(
      */
     STORAGE_FAILED,
     /**
-     * Local writes to a document have no effect, because this device's write access was revoked, or
-     * because a concurrent rule forbids the writes.
+     * Local writes to a document have no effect, because this device's write access was revoked.
      */
     WRITES_UNCOUNTED,
     /**

@@ -7,7 +7,6 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Members;
 import dev.pleach.docdb.RevocationResult;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.CollectionRules;
 import dev.pleach.replica.internal.ApplicationWarnings;
 import java.time.Duration;
 import java.util.Map;
@@ -31,7 +30,6 @@ final class RevocationCalls {
     return Map.of(
         "signOut", this::signOut,
         "grant", this::grant,
-        "setRules", this::setRules,
         "revoke", this::revoke,
         "removeDevice", this::removeDevice);
   }
@@ -66,12 +64,6 @@ final class RevocationCalls {
   private CompletionStage<CallHandler> removeDevice(Arguments in) {
     return ApiBridge.startRemoveDevice(
             members(in), PeerId.parse(in.string("peer")), syncTimeout(in))
-        .thenApply(write -> toHandler(write, in));
-  }
-
-  private CompletionStage<CallHandler> setRules(Arguments in) {
-    CollectionRules rules = CollectionRules.fromValue(in.value("rules"));
-    return ApiBridge.startSetRules(databases.apply(in), in.string("name"), rules)
         .thenApply(write -> toHandler(write, in));
   }
 

@@ -270,12 +270,7 @@ public final class ReplicaInternals {
   /** Returns the stored rules of a private database. */
   public RulesHandle rules(DatabaseId database) {
     return new RulesHandle(
-        executor,
-        engine.scopes().logs(),
-        engine.memberWriter(),
-        engine.revocations(),
-        engine.rules(),
-        database);
+        executor, engine.scopes().logs(), engine.memberWriter(), engine.rules(), database);
   }
 
   /**

@@ -6,13 +6,10 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.member.Role;
 import dev.pleach.dag.member.internal.Extension;
-import dev.pleach.dag.member.internal.MemberState;
-import dev.pleach.dag.member.internal.RuleDecision;
 import dev.pleach.replica.CollectionRules;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.internal.feature.member.MemberLogWriter;
-import dev.pleach.replica.internal.feature.member.RevocationWriter;
 import dev.pleach.replica.internal.feature.member.RuleChangeHandler;
 import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
 import dev.pleach.replica.internal.kernel.access.MemberLogs;
@@ -36,7 +33,6 @@ public final class RulesHandle {
   private final EngineExecutor executor;
   private final MemberLogs logs;
   private final MemberLogWriter memberWriter;
-  private final RevocationWriter revocations;
   private final RuleChangeHandler changeHandler;
   private final DatabaseId database;
 
@@ -52,13 +48,11 @@ public final class RulesHandle {
       EngineExecutor executor,
       MemberLogs logs,
       MemberLogWriter memberWriter,
-      RevocationWriter revocations,
       RuleChangeHandler changeHandler,
       DatabaseId database) {
     this.executor = executor;
     this.logs = logs;
     this.memberWriter = memberWriter;
-    this.revocations = revocations;
     this.changeHandler = changeHandler;
     this.database = database;
   }
@@ -77,23 +71,7 @@ public final class RulesHandle {
         });
   }
 
-  /** Returns true if {@link #write} could revoke a write that this device has not received. */
-  public CompletionStage<Boolean> mayRevokeWrites(ScopeId scope, CollectionRules rules) {
-    return executor.call(
-        () -> {
-          LocalMemberLog log = logs.log(database);
-          MemberState state = log.state();
-          return isAdmin(log)
-              && !rules.equals(CollectionRules.NONE)
-              && RuleRecords.of(state).isChange(log, scope, rules)
-              && !state.members().stream().allMatch(one -> RuleDecision.isExempt(state, one.id()));
-        });
-  }
-
-  /**
-   * Sets the rules of the targets that have other rules, and lists the received blocks, atomically.
-   * Requires an admin.
-   */
+  /** Sets the rules of the targets that have other rules, atomically. Requires an admin. */
   public CompletionStage<Void> write(List<Target> targets, CollectionRules rules) {
     return memberWriter
         .writeExtensions(
@@ -102,11 +80,7 @@ public final class RulesHandle {
             log -> {
               requireAdmin(log);
               return RuleRecords.of(log.state()).encodeChanges(log, targets, rules);
-            },
-            (log, change) ->
-                rules.equals(CollectionRules.NONE)
-                    ? List.of()
-                    : revocations.listForRules(log, change))
+            })
         .thenCompose(
             _ ->
                 executor.call(

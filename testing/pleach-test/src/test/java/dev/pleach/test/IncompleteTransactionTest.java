@@ -136,8 +136,6 @@ class IncompleteTransactionTest {
   @Test
   void revokedPart_hidesNoLocalWrite() {
     try (Team team = new Team(true)) {
-      // While the only host is down, no device proposes a listing for "till".
-      team.join("host", Role.RELAY, "*").stop();
       TestDevice bob = team.join("bob");
       TestDevice cat = team.join("cat");
       TestDevice phone = team.join("phone", Role.ADMIN, "bank");

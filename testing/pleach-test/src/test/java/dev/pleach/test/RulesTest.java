@@ -215,12 +215,14 @@ class RulesTest {
   }
 
   @Test
-  void setRules_receivedWrite_keepsItsEffectButCannotBeUndone() {
+  void setRules_concurrentWrite_keepsItsEffectButCannotBeUndone() {
     create(CollectionRules.NONE);
     TestDevice writer = join("writer", Role.WRITE);
     UndoManager undo = database(writer).undoManager();
-    orders(writer).updateOne(A, Update.inc("price", 1));
+    network.partition(writer);
     database(owner).setRules("orders", PRICE);
+    orders(writer).updateOne(A, Update.inc("price", 1));
+
     assertAllShow(ORDER.with("price", 201));
     assertRefused("'price'", undo::undo);
     database(owner).setRules("orders", CollectionRules.NONE);
@@ -231,7 +233,7 @@ class RulesTest {
 
   /** A return to earlier files has the same effect as a program that ignores the later log. */
   @Test
-  void setRules_writerReturnsToAStateWithoutTheRule_bindsTheWriter() {
+  void setRules_writerReturnsToAStateWithoutTheRule_doesNotBindTheWriter() {
     create(CollectionRules.NONE);
     TestDevice bob = join("bob", Role.WRITE);
     DeviceSnapshot withoutRule = bob.snapshot();
@@ -244,12 +246,7 @@ class RulesTest {
     bob.restore(withoutRule);
     orders(bob).updateOne(A, Update.set("price", 1));
 
-    database(bob).dropCollectionEverywhere("orders");
-    assertAllShow(ORDER);
-
-    // The listing of a further change contains the forbidden write.
-    database(owner).setRules("orders", CREATOR);
-    assertAllShow(ORDER);
+    assertAllShow(ORDER.with("price", 1));
   }
 
   @Test

@@ -122,7 +122,6 @@ record AdminRecords(
   AdminRecords withExtension(EntryNode node, Extension extension, CausalContext context) {
     boolean isByRelay = node.authorization().orElseThrow().role() == Role.RELAY;
     if (!listing(node, RevocationCutoff.NONE, context).isByAdmin()
-        && extension.type() != Extension.Type.PROPOSAL
         && !(isByRelay && extension.type() == Extension.Type.HOST)) {
       return this;
     }
@@ -133,8 +132,7 @@ record AdminRecords(
                   one ->
                       with(
                           one.subject(),
-                          amendable(one.subject(), context)
-                              .with(one, new Listing(node, one.cutoff(), true))))
+                          about(one.subject()).with(one, new Listing(node, one.cutoff(), true))))
               .orElse(this);
       case EXPIRED_INVITES -> withExpiredInvites(extension.payload().bytes());
       default -> {
@@ -143,24 +141,6 @@ record AdminRecords(
         yield new AdminRecords(revocations, expiredInvites, all, requests);
       }
     };
-  }
-
-  /** Returns the decisions about a subject. The first amendment makes a change of rules one. */
-  private Revocations amendable(Digest subject, CausalContext context) {
-    Revocations known = about(subject);
-    for (var change : extensions.entrySet()) {
-      EntryNode node = change.getKey();
-      if (known.decisions().isEmpty()
-          && change.getValue().type() == Extension.Type.RULES
-          && node.cid().digest().equals(subject)) {
-        return known.withDecision(
-            subject,
-            new RoleAssignment(node, Optional.of(Role.WRITE), new TreeSet<>()),
-            List.of(new Listing(node, RevocationCutoff.NONE.with(CutoffMarker.CURRENT), true)),
-            context);
-      }
-    }
-    return known;
   }
 
   private AdminRecords withExpiredInvites(byte[] ids) {

@@ -107,26 +107,22 @@ public final class AuthorRights {
   }
 
   /**
-   * Omits the automatic amendments that a decision with its own cutoff had not received, because
-   * the caller of that decision was told that later acts have no effect. An adopted proposal also
-   * yields to the amendment of a device that has the collection, and has read its transactions.
+   * Omits the automatic amendments that a decision with its own cutoff had not received. The caller
+   * of that decision was told that later acts have no effect.
    */
   private Stream<Listing> withoutLateAmendments(List<Listing> counting, List<Decision> denying) {
-    List<Listing> own = denying.stream().map(one -> one.listings().get(0)).toList();
-    List<Listing> byHolders =
+    List<EntryNode> cutoffs =
         denying.stream()
-            .flatMap(one -> one.listings().stream())
-            .filter(one -> one.decides(scope) && !one.cutoff().has(CutoffMarker.ADOPTED))
-            .filter(counting::contains)
+            .map(one -> one.listings().get(0))
+            .filter(own -> own.decides(scope) && counting.contains(own))
+            .map(Listing::node)
             .toList();
     return counting.stream()
         .filter(
             one ->
                 !one.cutoff().has(CutoffMarker.AUTOMATIC)
-                    || byHolders.stream()
-                        .filter(
-                            other -> own.contains(other) || one.cutoff().has(CutoffMarker.ADOPTED))
-                        .allMatch(other -> one.node().isAmongAncestorsOf(Stream.of(other.node()))));
+                    || cutoffs.stream()
+                        .allMatch(cutoff -> one.node().isAmongAncestorsOf(Stream.of(cutoff))));
   }
 
   /** A removed device may accept its own writes once the device has joined again as an admin. */

@@ -53,9 +53,7 @@ enum CutoffMarker {
    */
   OWN_ACCOUNT,
   /** No user has asked for the amendment, so the amendment yields to the cutoff of a decision. */
-  AUTOMATIC,
-  /** The amendment repeats {@link Proposals}, so nobody has completed its transactions. */
-  ADOPTED;
+  AUTOMATIC;
 
   /** Returns true if the cutoff of an entry has the marker {@link #VOLUNTARY}. */
   static boolean isVoluntary(Entry entry) {

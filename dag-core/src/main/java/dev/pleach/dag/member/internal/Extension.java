@@ -36,9 +36,7 @@ public record Extension(Cid entry, Type type, Value.ByteString payload) {
     REQUEST,
 
     /** Sets the address of a host. A relay may write this type about its own member's devices. */
-    HOST,
-    /** Proposes an amendment. Any member may write this type. */
-    PROPOSAL
+    HOST
   }
 
   static RevocationCutoff encode(Type type, byte[] payload) {

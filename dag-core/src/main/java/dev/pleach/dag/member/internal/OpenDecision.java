@@ -16,90 +16,30 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** A removal, demotion or change of rules whose undecided collections may be decided. Immutable. */
+/** A removal or demotion whose undecided collections an admin device may decide. Immutable. */
 public final class OpenDecision {
   private final Decision decision;
   private final MemberState state;
 
-  /** Present if this device only proposes its listing. */
-  private final Optional<Proposals> proposals;
-
-  private OpenDecision(Decision decision, MemberState state, Optional<Proposals> proposals) {
-    this.proposals = proposals;
+  private OpenDecision(Decision decision, MemberState state) {
     this.decision = decision;
     this.state = state;
   }
 
-  /** Returns the decisions of admins that may have undecided collections. */
-  private static List<Decision> findIncomplete(MemberState state) {
+  /**
+   * Returns the decisions of admins that a device may amend without a call, and in which one of the
+   * collections is undecided.
+   */
+  public static List<OpenDecision> find(MemberState state, PublicKey device, List<ScopeId> scopes) {
     List<Decision> found = new ArrayList<>();
     state
         .adminRecords()
         .revocations()
         .forEach(
-            all ->
-                all.decisions().stream()
-                    .filter(
-                        one -> one.isCurrent() && !one.isVoluntary() && !one.isDecidedEverywhere())
-                    .forEach(found::add));
-    found.sort(Comparator.comparing(Decision::node));
-    return found;
-  }
-
-  /** Returns false if the decisions of admins have no undecided collection. */
-  public static boolean mayExist(MemberState state) {
-    return !findIncomplete(state).isEmpty();
-  }
-
-  /**
-   * Returns the decisions of admins that a device may amend without a call, and for which one of
-   * the collections {@linkplain #needsListing needs a listing}. A device that is no admin only
-   * proposes the amendment.
-   */
-  public static List<OpenDecision> find(MemberState state, PublicKey device, List<ScopeId> scopes) {
-    List<Decision> all = findIncomplete(state);
-    if (state.role(device).filter(Role::mayInvite).isPresent()) {
-      return amendable(
-          all, state, device, one -> !scopes.stream().allMatch(one::isDecidedByHolder));
-    }
-    return all.stream()
-        .filter(one -> !scopes.stream().allMatch(one::isDecided))
-        .map(one -> new OpenDecision(one, state, Optional.empty()).readProposals())
-        .filter(one -> one.proposals.orElseThrow().mayPropose(device))
-        .filter(one -> scopes.stream().anyMatch(one::needsListing))
-        .toList();
-  }
-
-  private OpenDecision readProposals() {
-    List<Device> affected = decision.isAboutRules() ? List.of() : devices();
-    return new OpenDecision(decision, state, Optional.of(new Proposals(state, decision, affected)));
-  }
-
-  /** Returns the payloads of the amendments that adopt the proposals for some collections. */
-  public static List<byte[]> adopt(MemberState state, PublicKey device, Set<ScopeId> scopes) {
-    List<byte[]> payloads = new ArrayList<>();
-    for (OpenDecision open :
-        amendable(
-            findIncomplete(state),
-            state,
-            device,
-            one -> !scopes.stream().allMatch(one::isDecided))) {
-      Proposals proposals = open.readProposals().proposals.orElseThrow();
-      Map<ScopeId, List<Cid>> tips = new TreeMap<>();
-      scopes.stream()
-          .filter(scope -> !open.isDecided(scope) && proposals.decide(scope))
-          .forEach(scope -> tips.put(scope, proposals.tipsIn(scope)));
-      if (!tips.isEmpty()) {
-        payloads.addAll(
-            open.encode(
-                new ReceivedBlocks(tips, Optional.empty()),
-                cutoff -> cutoff.with(CutoffMarker.AUTOMATIC).with(CutoffMarker.ADOPTED)));
-      }
-    }
-    return payloads;
+            all -> all.decisions().stream().filter(one -> !one.isVoluntary()).forEach(found::add));
+    return amendable(found, state, device, one -> !scopes.stream().allMatch(one::isDecided));
   }
 
   /**
@@ -110,11 +50,7 @@ public final class OpenDecision {
       PublicKey subject, MemberState state, PublicKey device, List<ScopeId> scopes) {
     List<Decision> all = state.adminRecords().about(Revocations.subjectOf(subject)).decisions();
     List<OpenDecision> found = new ArrayList<>(find(state, device, scopes));
-    found.removeIf(one -> one.proposals.isPresent());
-    found.removeIf(
-        one ->
-            one.decision.isAboutRules()
-                || one.devices().stream().noneMatch(any -> any.key().equals(subject)));
+    found.removeIf(one -> one.devices().stream().noneMatch(any -> any.key().equals(subject)));
     if (!all.isEmpty() && all.get(all.size() - 1).isVoluntary()) {
       found.addAll(
           amendable(
@@ -157,28 +93,8 @@ public final class OpenDecision {
                     && !one.subject().equals(Revocations.subjectOf(device))
                     && isSelected.test(one))
         .sorted(Comparator.comparing(Decision::node))
-        .map(one -> new OpenDecision(one, state, Optional.empty()))
+        .map(one -> new OpenDecision(one, state))
         .toList();
-  }
-
-  /**
-   * Returns true if this device should list its copy of a collection. An admin device does so even
-   * after an adopted proposal, because its listing awaits the missing parts of transactions.
-   */
-  public boolean needsListing(ScopeId scope) {
-    return proposals
-        .map(known -> !isDecided(scope) && !known.decide(scope))
-        .orElseGet(() -> !decision.isDecidedByHolder(scope));
-  }
-
-  /** Returns true if only adopted proposals have decided a collection. */
-  public boolean isAdopted(ScopeId scope) {
-    return isDecided(scope) && !decision.isDecidedByHolder(scope);
-  }
-
-  /** Returns true for a change of rules. */
-  public boolean isAboutRules() {
-    return decision.isAboutRules();
   }
 
   /** Returns true if some admin has decided a collection. */
@@ -229,12 +145,6 @@ public final class OpenDecision {
 
   /** Returns the devices that lose a right. */
   public List<Device> devices() {
-    if (decision.isAboutRules()) {
-      return state.members().stream()
-          .filter(member -> !RuleDecision.isExempt(state, member.id()))
-          .flatMap(member -> member.devices().stream())
-          .toList();
-    }
     if (decision.coversAccount()) {
       return new Accounts(state).devicesOf(Cid.ofBlock(decision.subject()));
     }
@@ -255,14 +165,8 @@ public final class OpenDecision {
    * @param isAutomatic true if no user has asked for the amendment
    */
   public List<byte[]> amend(ReceivedBlocks received, boolean isAutomatic) {
-    return proposals.isPresent()
-        ? encode(new ReceivedBlocks(received.tips(), Optional.empty()), cutoff -> cutoff)
-        : encode(received, cutoff -> isAutomatic ? cutoff.with(CutoffMarker.AUTOMATIC) : cutoff);
-  }
-
-  private List<byte[]> encode(ReceivedBlocks received, UnaryOperator<RevocationCutoff> mark) {
     return CutoffEncoder.encode(received, this::staysWritable).stream()
-        .map(mark)
+        .map(cutoff -> isAutomatic ? cutoff.with(CutoffMarker.AUTOMATIC) : cutoff)
         .map(
             cutoff ->
                 new Amendment(decision.subject(), Optional.of(decision.node().cid()), cutoff)

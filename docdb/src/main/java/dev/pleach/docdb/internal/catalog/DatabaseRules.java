@@ -42,12 +42,8 @@ public final class DatabaseRules {
         : CompletableFuture.completedFuture(CollectionRules.NONE);
   }
 
-  /** Returns true if {@link #set} could revoke a write that this device has not received. */
-  public CompletionStage<Boolean> mayRevokeWrites(String name, CollectionRules rules) {
-    return handle.mayRevokeWrites(secrets.membership(name).scopeId(), rules);
-  }
-
   public CompletionStage<Void> set(String name, CollectionRules rules) {
+    requirePrivate();
     return write(name, secrets.timesErased().applyAsInt(name), rules);
   }
 

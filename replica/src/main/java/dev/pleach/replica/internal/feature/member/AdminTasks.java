@@ -25,7 +25,6 @@ import dev.pleach.replica.internal.kernel.scheduling.JobRunner;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,11 +32,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /**
  * Does what a member log needs from an admin device without a call: decides undecided collections,
- * accepts the late parts of kept transactions, and records the expiry of invites. Other devices
- * only propose listings for undecided collections. Must be used only on the engine thread.
+ * accepts the late parts of kept transactions, and records the expiry of invites. Must be used only
+ * on the engine thread.
  */
 public final class AdminTasks
     implements CommitListener,
@@ -51,8 +51,6 @@ public final class AdminTasks
   private static final Duration EXPIRY_CHECK_MAX = Duration.ofHours(1);
 
   private static final int INVITES_MAX = 4_096;
-  private static final Duration STALL_CHECK = Duration.ofSeconds(10);
-  private static final Duration PROPOSAL_DELAY_STEP = Duration.ofMillis(16);
 
   private final ReplicaPorts ports;
   private final Scopes scopes;
@@ -67,9 +65,6 @@ public final class AdminTasks
 
   /** The databases in which listings await parts of transactions. */
   private final Map<DatabaseId, TransactionCompleter> completers = new HashMap<>();
-
-  /** The times from which this device waits for its peers before it writes a listing. */
-  private final Map<DatabaseId, Long> startNanos = new HashMap<>();
 
   private final Map<DatabaseId, Scheduler.Cancellation> timers = new HashMap<>();
 
@@ -90,8 +85,7 @@ public final class AdminTasks
 
   @Override
   public void memberLogChanged(DatabaseId database) {
-    LocalMemberLog log = scopes.logs().log(database);
-    if (isAdmin(log) || (log.role().isPresent() && OpenDecision.mayExist(log.state()))) {
+    if (scopes.logs().log(database).role().filter(Role::mayInvite).isPresent()) {
       checkSoon(database);
     }
   }
@@ -154,14 +148,11 @@ public final class AdminTasks
       Optional.ofNullable(timers.remove(database)).ifPresent(Scheduler.Cancellation::cancel);
       undecided.remove(database);
       Optional<TransactionCompleter> completer = Optional.ofNullable(completers.remove(database));
-      if (scopes.find(log.name().scope()).isPresent() && log.isJoined()) {
-        List<Optional<Duration>> delays = new ArrayList<>(List.of(decideCollections(log)));
-        if (isAdmin(log)) {
-          write(log, Extension.Type.AMENDMENT, writer.adoptions(log));
-          delays.add(completeTransactions(log, completer));
-          delays.add(expireInvites(log));
-        }
-        delays.stream()
+      if (scopes.find(log.name().scope()).isPresent()
+          && log.isJoined()
+          && log.role().filter(Role::mayInvite).isPresent()) {
+        decideCollections(log);
+        Stream.of(completeTransactions(log, completer), expireInvites(log))
             .flatMap(Optional::stream)
             .min(Duration::compareTo)
             .ifPresent(
@@ -174,45 +165,20 @@ public final class AdminTasks
     return !due.isEmpty();
   }
 
-  private static boolean isAdmin(LocalMemberLog log) {
-    return log.role().filter(Role::mayInvite).isPresent();
-  }
-
-  /**
-   * Completes the decisions of admins once no connected peer has anything more to send.
-   *
-   * @return the time after which the method must be called again
-   */
-  private Optional<Duration> decideCollections(LocalMemberLog log) {
+  /** Completes the decisions of admins once no connected peer has anything more to send. */
+  private void decideCollections(LocalMemberLog log) {
     List<OpenDecision> open =
         OpenDecision.find(log.state(), log.self(), writer.completeScopes(log));
     if (open.isEmpty()) {
-      startNanos.remove(log.database());
-      return Optional.empty();
-    }
-    long now = ports.ticker().nanos();
-    long start = startNanos.computeIfAbsent(log.database(), _ -> now + drawDelayNanos(log));
-    if (start - now > 0) {
-      return Optional.of(Duration.ofNanos(start - now));
+      return;
     }
     undecided.add(log.database());
     // A transaction may have parts in any collection.
-    if (scopes.scopesOf(log.database()).stream().anyMatch(one -> links.isAnySending(one, start))) {
-      return Optional.of(STALL_CHECK);
+    if (scopes.scopesOf(log.database()).stream()
+        .allMatch(
+            scope -> links.peersWithNothingToSend(scope).containsAll(links.peersSharing(scope)))) {
+      write(log, Extension.Type.AMENDMENT, writer.amendments(log, open, true));
     }
-    Extension.Type type = isAdmin(log) ? Extension.Type.AMENDMENT : Extension.Type.PROPOSAL;
-    write(log, type, writer.amendments(log, open, true));
-    return Optional.empty();
-  }
-
-  /** The delay lets usually only one of many members write a proposal. */
-  private long drawDelayNanos(LocalMemberLog log) {
-    if (isAdmin(log) || log.role().equals(Optional.of(Role.RELAY))) {
-      return 0;
-    }
-    byte[] random = new byte[1];
-    ports.entropy().fill(random);
-    return (random[0] & 0xffL) * PROPOSAL_DELAY_STEP.toNanos();
   }
 
   /** Returns the time after which the awaited parts must be checked again. */

@@ -6,14 +6,11 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.internal.Backports;
 import dev.pleach.dag.member.internal.Extension;
 import dev.pleach.dag.member.internal.MemberState;
-import dev.pleach.dag.member.internal.RuleDecision;
 import dev.pleach.replica.CollectionRules;
 import dev.pleach.replica.internal.RulesHandle;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,11 +30,6 @@ public final class RuleRecords {
   private final Map<ScopeId, RuleRow> byScope = new HashMap<>();
   private final Map<DocumentId, RuleRow> byEntry = new HashMap<>();
   private final Map<ScopeId, Set<Cid>> extensionsByScope = new HashMap<>();
-  private final Map<ScopeId, List<LaterRules.Change>> changesByScope = new HashMap<>();
-
-  /** The scopes whose current row binds only the authors who have received the row. */
-  private final Set<ScopeId> withoutListing = new HashSet<>();
-
   private OptionalLong writeRule = OptionalLong.empty();
 
   RuleRecords(List<Extension> extensions) {
@@ -59,32 +51,7 @@ public final class RuleRecords {
   }
 
   public static RuleRecords of(MemberState state) {
-    List<Extension> extensions = state.extensions(Extension.Type.RULES);
-    RuleRecords all = of(extensions);
-    for (Extension extension : extensions) {
-      RuleRecords own = new RuleRecords(List.of(extension));
-      all.withoutListing.addAll(own.byScope.keySet());
-      RuleDecision.find(state, extension.entry())
-          .ifPresent(decision -> all.add(new LaterRules.Change(decision, own)));
-    }
-    return all;
-  }
-
-  private void add(LaterRules.Change change) {
-    withoutListing.removeAll(change.rules().byScope.keySet());
-    for (ScopeId scope : change.rules().scopes()) {
-      changesByScope.computeIfAbsent(scope, _ -> new ArrayList<>()).add(change);
-      extensionsOf(scope).addAll(change.decision().entries());
-    }
-  }
-
-  List<LaterRules.Change> changesOf(ScopeId scope) {
-    return changesByScope.getOrDefault(scope, List.of());
-  }
-
-  /** Returns the changes of the rules of a scope that have listings. */
-  public List<RuleDecision> decisionsOf(ScopeId scope) {
-    return changesOf(scope).stream().map(LaterRules.Change::decision).toList();
+    return of(state.extensions(Extension.Type.RULES));
   }
 
   public static RuleRecords of(List<Extension> extensions) {
@@ -93,7 +60,7 @@ public final class RuleRecords {
 
   /**
    * Returns the extensions that have ever set rules for a collection, or for any collection of a
-   * catalogue, and the amendments of these extensions.
+   * catalogue.
    */
   public Set<Cid> extensionsOf(ScopeId scope) {
     return extensionsByScope.getOrDefault(scope, Set.of());
@@ -155,12 +122,6 @@ public final class RuleRecords {
     return ByteBuffer.allocate(1 + Long.BYTES).put(WRITE_RULE).putLong(version).array();
   }
 
-  /** Returns true if a scope has other rules, or has the rules without a listing. */
-  public boolean isChange(LocalMemberLog log, ScopeId scope, CollectionRules rules) {
-    return !rulesOf(scope, log).equals(Optional.of(rules))
-        || (withoutListing.contains(scope) && !rules.equals(CollectionRules.NONE));
-  }
-
   /**
    * Returns the payload that gives the targets the rules, or no payload if all targets have the
    * rules.
@@ -170,7 +131,7 @@ public final class RuleRecords {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.write(COLLECTIONS);
     targets.stream()
-        .filter(target -> isChange(log, target.scope(), rules))
+        .filter(target -> !rulesOf(target.scope(), log).equals(Optional.of(rules)))
         .forEach(target -> Backports.writeBytes(out, RuleRow.encode(log, target, rules)));
     return out.size() == 1 ? List.of() : List.of(out.toByteArray());
   }
