@@ -681,4 +681,20 @@ class RevertedErasureTest {
     team.connect();
     assertMergedOnce(team.ann);
   }
+
+  @Test
+  void revert_laterRuleForbidsTheAuthorsCopy_hidesAndReportsTheEdit() {
+    insertAfterErasure(cat);
+    demoteBob();
+    team.database(team.ann).setRules("till", CollectionRules.NONE.withField("visits", Role.ADMIN));
+
+    team.connect();
+    team.ann.restart();
+    List<Problem> problems = watchProblems(team.ann);
+    team.connect();
+
+    assertThat(team.collection(team.ann, "till").findById("x"))
+        .contains(Document.of("_id", "x", "sum", 100));
+    assertThat(problems).hasSize(1);
+  }
 }

@@ -250,6 +250,55 @@ class RulesTest {
   }
 
   @Test
+  void setRules_onAnOutdatedDevice_keepsTheWritesThatAHostHas() {
+    create(CollectionRules.NONE);
+    TestDevice host = join("host", Role.RELAY);
+    TestDevice bob = join("bob", Role.WRITE);
+    network.partition(owner);
+    orders(bob).updateOne(A, Update.set("price", 1));
+    network.settle();
+
+    database(owner).setRules("orders", PRICE);
+    network.pass(Duration.ofMinutes(2));
+    network.heal();
+    network.partition(owner, host);
+    network.settle();
+
+    assertThat(orders(owner).findById("a")).contains(ORDER.with("price", 1));
+  }
+
+  @Test
+  void setRules_ruleIsRemovedAgain_bindsNoLaterOfflineWrite() {
+    create(CollectionRules.NONE);
+    TestDevice bob = join("bob", Role.WRITE);
+    network.partition(bob);
+    database(owner).setRules("orders", PRICE);
+    database(owner).setRules("orders", CollectionRules.NONE);
+
+    orders(bob).updateOne(A, Update.set("price", 1));
+
+    assertAllShow(ORDER.with("price", 1));
+  }
+
+  @Test
+  void setRules_forbidsOnePartOfAnOfflineTransaction_doesNotSplitTheTransaction() {
+    create(CollectionRules.NONE);
+    TestDevice bob = join("bob", Role.WRITE);
+    network.partition(bob);
+    Document refund = Document.of("_id", "refund", "amount", 40);
+    database(bob)
+        .runInTransaction(
+            transaction -> {
+              transaction.collection("orders").updateOne(A, Update.inc("price", -40));
+              transaction.collection("orders").insertOne(refund);
+            });
+
+    database(owner).setRules("orders", PRICE);
+
+    assertAllShow(ORDER.with("price", 160), refund);
+  }
+
+  @Test
   void demotedAdmin_removesTheRulesOffline_bypassesNothing() {
     create(PRICE.withCreatorOnly());
     TestDevice admin = join("admin", Role.ADMIN);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.RevocationResult;
+import dev.pleach.docdb.UnsentChanges;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +38,25 @@ class UndecidedCollectionTest extends MemberFixture {
     heal();
     assertNotes(dan, "first", "honest");
     assertNotes(owner, "first", "honest");
+  }
+
+  @Test
+  void revoke_adminFirstMeetsAnOutdatedMember_keepsTheWritesThatOthersHave() {
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
+    TestDevice bob = add("bob", Role.WRITE);
+    TestDevice carol = add("carol", Role.WRITE);
+    TestDevice outdated = add("outdated", Role.READ);
+    database(owner).evictCollection("notes", UnsentChanges.DISCARD);
+    owner.restart();
+    network.partition(owner, outdated);
+    insert(bob, "honest");
+    network.settle();
+
+    members(owner).revoke("bob");
+    network.pass(Duration.ofMinutes(2));
+    heal();
+
+    assertNotes(carol, "first", "honest");
   }
 
   @Test
