@@ -417,22 +417,25 @@ class RevokedTransactionTest {
   }
 
   @Test
-  void readById_restartBeforeTheReevaluation_seesAPart() {
+  void readById_restartBeforeTheReevaluation_seesTheWholeTransaction() {
     List<Digest> whole = fillDiskBeforeTheReevaluation();
 
     cat.restart();
 
-    assertThat(mergeAccounts()).contains(whole.get(0)).doesNotContain(whole.get(1));
+    assertThat(mergeAccounts()).isEqualTo(whole);
+    cat.freeDisk();
+    network.pass(Duration.ofMinutes(2));
+    assertSums(100, 0);
   }
 
   @Test
-  void readById_editBeforeTheReevaluation_seesAPart() {
+  void readById_editBeforeTheReevaluation_seesNoPart() {
     fillDiskBeforeTheReevaluation();
     cat.freeDisk();
 
     deposit(cat, "bank");
 
-    assertSums(60, 1);
+    assertSums(100, 1);
     network.pass(Duration.ofMinutes(2));
     assertSums(100, 1);
   }

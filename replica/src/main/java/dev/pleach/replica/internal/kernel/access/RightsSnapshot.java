@@ -2,9 +2,11 @@ package dev.pleach.replica.internal.kernel.access;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.member.internal.AuthorRights;
 import dev.pleach.dag.member.internal.Keyring;
 import dev.pleach.dag.member.internal.MemberState;
+import dev.pleach.dag.member.internal.Seen;
 import java.util.stream.Stream;
 
 /**
@@ -18,6 +20,19 @@ public final class RightsSnapshot {
   RightsSnapshot(MemberState state, Keyring keys) {
     this.state = state;
     this.keys = keys.snapshot();
+  }
+
+  /** Returns the blocks of an author that count as writes. */
+  public Seen counting(AuthorId author, ScopeId scope) {
+    return state.memberId(author).isPresent() ? state.counting(author, scope) : Seen.ALL;
+  }
+
+  /** Returns true if a block of a chain may have lost or gained effect in a later snapshot. */
+  public boolean mayDiffer(RightsSnapshot later, ScopeId scope, Tip tip) {
+    Seen before = counting(tip.author(), scope);
+    Seen after = later.counting(tip.author(), scope);
+    return !(before.names(tip.cid()) && after.names(tip.cid()))
+        && !before.toValue().equals(after.toValue());
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.kernel.commit;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.internal.Seen;
 import dev.pleach.port.Batch;
@@ -12,6 +13,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
+import dev.pleach.replica.internal.kernel.access.RightsSnapshot;
 import dev.pleach.replica.internal.kernel.access.ScopeAccess;
 import dev.pleach.replica.internal.kernel.event.CommitEvent;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
@@ -29,6 +31,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -191,8 +194,22 @@ public final class Committer {
             recoverInDoubtCommits();
           }
           writeBatch.addSignatureBlocks();
+          writeBatch.documentWrites().forEach(this::recordFormerRights);
           writeBatch.documentWrites().forEach(publisher::beforeNewBlocks);
         });
+  }
+
+  /** A commit applies the current rights, which must reach the other parts of a transaction too. */
+  private void recordFormerRights(DocumentId id, WriteBatch.DocumentWrite write) {
+    ScopeId scope = write.name().scope();
+    ScopeAccess access = scopes.access(scope);
+    if (!write.isNew() && access.transition().isPresent()) {
+      RightsSnapshot former = access.transition().orElseThrow().publishedRights(id);
+      RightsSnapshot now = access.rights().orElseThrow();
+      if (local.rows().tips(id).stream().anyMatch(tip -> former.mayDiffer(now, scope, tip))) {
+        write.formerRights = Optional.of(former);
+      }
+    }
   }
 
   /**
@@ -236,25 +253,35 @@ public final class Committer {
       author.onBlocksReceived(write.blocks(), () -> mayBeEvicted(write.name()));
     }
     ScopeAccess access = scopes.access(write.name().scope());
+    write.formerRights.ifPresent(former -> reevaluate(id, from, block -> wasListed(former, block)));
     Optional<DocumentId> affected =
         access == ScopeAccess.PUBLIC ? Optional.empty() : reauthorizedBy(write, access);
     if (affected.isPresent()) {
       access.onReauthorized(affected.get());
-      try {
-        notifySubscribersOfWholeCommit(from);
-        Set<Cid> added = write.blocks().stream().map(Block::cid).collect(Collectors.toSet());
-        reevaluator.reevaluate(
-            List.of(affected.get()),
-            new HashSet<>(),
-            block -> {
-              Seen listed = access.visibleWrites(block.author());
-              return listed.isAll() || (listed.names(block.cid()) && !added.contains(block.cid()));
-            });
-      } catch (StoreException e) { // The blocks are durable, so listeners must still be notified.
-        LOG.warn("the reevaluation of document {} has failed: {}", id, e.getMessage());
-      }
+      Set<Cid> added = write.blocks().stream().map(Block::cid).collect(Collectors.toSet());
+      reevaluate(
+          affected.get(),
+          from,
+          block -> {
+            Seen listed = access.visibleWrites(block.author());
+            return listed.isAll() || (listed.names(block.cid()) && !added.contains(block.cid()));
+          });
     }
     notifyListeners(id, write, from);
+  }
+
+  private boolean wasListed(RightsSnapshot former, Block block) {
+    ScopeId scope = local.name(block.document()).orElseThrow().scope();
+    return former.counting(block.author(), scope).names(block.cid());
+  }
+
+  private void reevaluate(DocumentId id, Optional<PeerId> from, Predicate<Block> wasListed) {
+    try {
+      notifySubscribersOfWholeCommit(from);
+      reevaluator.reevaluate(List.of(id), new HashSet<>(), wasListed);
+    } catch (StoreException e) { // The blocks are durable, so listeners must still be notified.
+      LOG.warn("the reevaluation of document {} has failed: {}", id, e.getMessage());
+    }
   }
 
   /**

@@ -17,6 +17,7 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.Conviction;
+import dev.pleach.replica.internal.kernel.access.RightsSnapshot;
 import dev.pleach.replica.internal.kernel.access.ScopeAccess;
 import dev.pleach.replica.internal.kernel.store.BlockKey;
 import dev.pleach.replica.internal.kernel.store.BlockReader;
@@ -55,6 +56,10 @@ public final class WriteBatch {
     private final Frontier headsBefore;
     private final TreeSet<Cid> heads;
     private final boolean isNew;
+
+    /** The rights that readers still see, if a change of write access awaits the reevaluation. */
+    Optional<RightsSnapshot> formerRights = Optional.empty();
+
     private final List<SignedBlock> added = new ArrayList<>(1);
     private final List<Block> blocks = new ArrayList<>(1);
     private final List<Block> readable = new ArrayList<>(1);
