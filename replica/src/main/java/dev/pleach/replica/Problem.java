@@ -78,7 +78,8 @@ public record Problem(
      */
     STORAGE_FAILED,
     /**
-     * Local writes to a document have no effect, because this device's write access was revoked.
+     * Local writes to a document have no effect, because this device's write access was revoked, or
+     * because a concurrent rule forbids the writes.
      */
     WRITES_UNCOUNTED,
     /**

@@ -23,9 +23,11 @@ import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Problem;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -92,8 +94,8 @@ class RulesTest {
   private void assertAllShow(Document... documents) {
     network.heal();
     network.settle();
-    network
-        .devices()
+    network.devices().stream()
+        .filter(one -> !one.name().equals("host"))
         .forEach(
             one ->
                 assertThat(orders(one).find().toList())
@@ -233,7 +235,7 @@ class RulesTest {
 
   /** A return to earlier files has the same effect as a program that ignores the later log. */
   @Test
-  void setRules_writerReturnsToAStateWithoutTheRule_doesNotBindTheWriter() {
+  void setRules_writerReturnsToAStateWithoutTheRule_bindsTheWriter() {
     create(CollectionRules.NONE);
     TestDevice bob = join("bob", Role.WRITE);
     DeviceSnapshot withoutRule = bob.snapshot();
@@ -246,7 +248,37 @@ class RulesTest {
     bob.restore(withoutRule);
     orders(bob).updateOne(A, Update.set("price", 1));
 
+    database(bob).dropCollectionEverywhere("orders");
+    assertAllShow(ORDER);
+
+    // The listing of a further change contains the forbidden write.
+    database(owner).setRules("orders", CREATOR);
+    network.pass(Duration.ofMinutes(1));
+    assertAllShow(ORDER);
+
+    // A write that has once been allowed stays.
+    database(owner).setRules("orders", CollectionRules.NONE);
+    database(owner).setRules("orders", PRICE);
+    database(owner).restoreCollection("orders");
+    network.pass(Duration.ofMinutes(1));
     assertAllShow(ORDER.with("price", 1));
+  }
+
+  @Test
+  void setRules_offlineWriteThatTheRuleAllows_survivesAStricterRule() {
+    create(CollectionRules.NONE);
+    join("host", Role.RELAY);
+    TestDevice bob = join("bob", Role.WRITE);
+    network.partition(bob);
+    database(owner).setRules("orders", PRICE);
+    network.pass(Duration.ofMinutes(1));
+    orders(bob).updateOne(A, Update.set("note", "late"));
+    assertAllShow(ORDER.with("note", "late"));
+
+    database(owner).setRules("orders", PRICE.withField("note", Role.ADMIN));
+    network.pass(Duration.ofMinutes(1));
+
+    assertAllShow(ORDER.with("note", "late"));
   }
 
   @Test
@@ -270,9 +302,11 @@ class RulesTest {
   @Test
   void setRules_ruleIsRemovedAgain_bindsNoLaterOfflineWrite() {
     create(CollectionRules.NONE);
+    join("host", Role.RELAY);
     TestDevice bob = join("bob", Role.WRITE);
     network.partition(bob);
     database(owner).setRules("orders", PRICE);
+    network.pass(Duration.ofMinutes(1));
     database(owner).setRules("orders", CollectionRules.NONE);
 
     orders(bob).updateOne(A, Update.set("price", 1));
@@ -296,6 +330,38 @@ class RulesTest {
     database(owner).setRules("orders", PRICE);
 
     assertAllShow(ORDER.with("price", 160), refund);
+  }
+
+  @Test
+  void setRules_transactionArrivesAfterTheListing_isReportedAndCanBeAccepted() {
+    create(CollectionRules.NONE);
+    join("host", Role.RELAY);
+    TestDevice bob = join("bob", Role.WRITE);
+    Set<Problem.Kind> ofOwner = watchProblemKinds(owner);
+    Set<Problem.Kind> ofBob = watchProblemKinds(bob);
+    network.partition(bob);
+    database(owner).setRules("orders", PRICE);
+    network.pass(Duration.ofMinutes(1));
+    Document refund = Document.of("_id", "refund", "amount", 40);
+
+    database(bob)
+        .runInTransaction(
+            transaction -> {
+              transaction.collection("orders").updateOne(A, Update.inc("price", -40));
+              transaction.collection("orders").insertOne(refund);
+            });
+
+    assertAllShow(ORDER, refund);
+    assertThat(ofOwner).contains(Problem.Kind.MEMBER_WRITES_REVOKED);
+    assertThat(ofBob).contains(Problem.Kind.WRITES_UNCOUNTED);
+    database(owner).members().acceptWrites("bob");
+    assertAllShow(ORDER.with("price", 160), refund);
+  }
+
+  private static Set<Problem.Kind> watchProblemKinds(TestDevice device) {
+    Set<Problem.Kind> kinds = new HashSet<>();
+    device.pleach().watchProblems(problem -> kinds.add(problem.kind()));
+    return kinds;
   }
 
   @Test

@@ -6,10 +6,14 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.RevocationResult;
 import dev.pleach.docdb.UnsentChanges;
+import dev.pleach.replica.CollectionRules;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests decisions that leave a collection undecided. */
 @Tag("long")
@@ -60,33 +64,116 @@ class UndecidedCollectionTest extends MemberFixture {
   }
 
   @Test
-  void revoke_noAdminDeviceHasTheCollection_keepsLaterWritesUntilAnAdminFetchesIt() {
+  void revoke_outdatedAdminHasTheDecisionBeforeTheHost_keepsTheWritesOnTheHost() {
     fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
-    add("host", Role.RELAY);
+    TestDevice host = add("host", Role.RELAY);
     TestDevice bob = add("bob", Role.WRITE);
-    TestDevice carol = add("carol", Role.WRITE);
-    TestDevice dave = add("dave", Role.WRITE);
+    TestDevice laptop = add("laptop", Role.ADMIN);
     database(owner).evictCollection("notes");
     network.settle();
-    network.partition(bob, carol, dave);
-    RevocationResult result = members(owner).revoke("bob", Duration.ofSeconds(10));
+    owner.restart();
+    network.partition(bob, host);
+    insert(bob, "honest");
     network.settle();
+
+    members(owner).revoke("bob");
+    network.pass(Duration.ofMinutes(2));
+    heal();
+
+    assertNotes(laptop, "first", "honest");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"RELAY", "READ"})
+  void revoke_noAdminDeviceHasTheCollection_keepsOnlyTheWritesThatAHolderHas(Role role) {
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
+    TestDevice holder = add("holder", role);
+    add("reader", Role.READ);
+    TestDevice bob = add("bob", Role.WRITE);
+    TestDevice carol = add("carol", Role.WRITE);
+    database(owner).evictCollection("notes");
+    network.settle();
+    owner.restart();
+    network.settle();
+    insert(bob, "honest");
+    network.settle();
+    network.partition(bob, carol);
+    RevocationResult result = members(owner).revoke("bob", Duration.ofSeconds(10));
     assertThat(result.isFinal()).isFalse();
     assertThat(members(owner).unprotectedCollections()).containsExactly("notes");
+    network.pass(Duration.ofSeconds(10));
 
     insert(bob, "later");
     network.settle();
-    network.heal();
-    network.partition(bob, dave);
-    network.settle();
-    assertThat(activeDevices(carol)).doesNotContain("bob");
-    assertNotes(carol, "first", "later");
+    assertNotes(carol, "first", "honest", "later");
+    network.disconnectAll();
+    network.meet(carol, holder);
+    assertNotes(carol, "first", "honest");
 
     database(owner).createCollection("notes");
-    network.settle();
-    insert(bob, "revoked");
-    network.settle();
     heal();
-    assertNotes(carol, "first", "later");
+    assertNotes(owner, "first", "honest");
+    assertThat(members(owner).revokedWrites("bob")).containsOnlyKeys("notes");
+  }
+
+  @Test
+  void revoke_outdatedMemberHasTheDecisionBeforeTheHost_keepsTheWritesOnTheHost() {
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
+    TestDevice host = add("host", Role.RELAY);
+    TestDevice bob = add("bob", Role.WRITE);
+    TestDevice carol = add("carol", Role.WRITE);
+    // The listing of an earlier demotion must not replace the host's listing.
+    members(owner).grant("bob", Role.READ, List.of());
+    members(owner).grant("bob", Role.WRITE, List.of());
+    database(owner).evictCollection("notes");
+    network.settle();
+    owner.restart();
+    network.settle();
+    network.partition(bob, host);
+    insert(bob, "honest");
+    members(owner).revoke("bob");
+    network.pass(Duration.ofSeconds(10));
+
+    heal();
+    assertNotes(carol, "first", "honest");
+  }
+
+  @Test
+  void revoke_hostListsOnePartOfATransaction_isCompletedByAnAdminWithBothCollections() {
+    try (Team team = new Team(true)) {
+      TestDevice host = team.join("host", Role.RELAY, "*");
+      TestDevice bob = team.join("bob");
+      TestDevice phone = team.join("phone", Role.ADMIN, "bank");
+      team.transfer(bob);
+      team.database(phone).members().revoke("bob");
+      team.network.meet(bob, host);
+      team.network.meet(phone, host);
+      team.transfer(bob);
+      team.network.meet(bob, team.ann);
+
+      team.connect();
+
+      assertThat(team.sum(team.ann, "till")).isEqualTo(60);
+      assertThat(team.sum(team.ann, "bank")).isEqualTo(40);
+    }
+  }
+
+  @Test
+  void setRules_noAdminDeviceHasTheCollection_bindsTheWritesThatTheHostLacks() {
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
+    add("host", Role.RELAY);
+    TestDevice bob = add("bob", Role.WRITE);
+    database(owner).evictCollection("notes");
+    network.settle();
+    insert(bob, "honest");
+    network.settle();
+    network.partition(bob);
+    database(owner).setRules("notes", CollectionRules.NONE.withCreatorOnly());
+    // The host first waits for the owner, whose connection has once shared the collection.
+    network.pass(Duration.ofSeconds(90));
+
+    insert(bob, "later");
+    heal();
+    assertNotes(bob, "first", "honest");
   }
 }

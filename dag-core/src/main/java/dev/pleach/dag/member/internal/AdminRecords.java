@@ -122,6 +122,7 @@ record AdminRecords(
   AdminRecords withExtension(EntryNode node, Extension extension, CausalContext context) {
     boolean isByRelay = node.authorization().orElseThrow().role() == Role.RELAY;
     if (!listing(node, RevocationCutoff.NONE, context).isByAdmin()
+        && extension.type() != Extension.Type.PROPOSAL
         && !(isByRelay && extension.type() == Extension.Type.HOST)) {
       return this;
     }
@@ -138,9 +139,22 @@ record AdminRecords(
       default -> {
         SortedMap<EntryNode, Extension> all = new TreeMap<>(extensions);
         all.put(node, extension);
-        yield new AdminRecords(revocations, expiredInvites, all, requests);
+        AdminRecords next = new AdminRecords(revocations, expiredInvites, all, requests);
+        yield RuleDecision.isWrittenBy(extension) ? next.withRuleDecision(node, context) : next;
       }
     };
+  }
+
+  /** A change of rules leaves all collections writable, and decides none by itself. */
+  private AdminRecords withRuleDecision(EntryNode node, CausalContext context) {
+    Digest subject = node.cid().digest();
+    return with(
+        subject,
+        Revocations.NONE.withDecision(
+            subject,
+            new RoleAssignment(node, Optional.of(Role.WRITE), new TreeSet<>()),
+            List.of(new Listing(node, RevocationCutoff.NONE.with(CutoffMarker.CURRENT), true)),
+            context));
   }
 
   private AdminRecords withExpiredInvites(byte[] ids) {

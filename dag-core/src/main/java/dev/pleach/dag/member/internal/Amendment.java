@@ -13,7 +13,7 @@ import java.util.Optional;
  * Lists further blocks of a member or a device. The layout is a DAG-CBOR list of the three
  * components.
  *
- * @param subject the id of the member, or the key of the device
+ * @param subject the id of the member, the key of the device, or the entry that changes rules
  * @param decision the entry whose undecided collections are decided, or empty if revoked writes are
  *     accepted
  */

@@ -107,22 +107,26 @@ public final class AuthorRights {
   }
 
   /**
-   * Omits the automatic amendments that a decision with its own cutoff had not received. The caller
-   * of that decision was told that later acts have no effect.
+   * Omits the automatic amendments that a decision with its own cutoff had not received, because
+   * the caller of that decision was told that later acts have no effect. An adopted proposal also
+   * yields to the amendment of a device that has the collection, and has read its transactions.
    */
   private Stream<Listing> withoutLateAmendments(List<Listing> counting, List<Decision> denying) {
-    List<EntryNode> cutoffs =
+    List<Listing> own = denying.stream().map(one -> one.listings().get(0)).toList();
+    List<Listing> byHolders =
         denying.stream()
-            .map(one -> one.listings().get(0))
-            .filter(own -> own.decides(scope) && counting.contains(own))
-            .map(Listing::node)
+            .flatMap(one -> one.listings().stream())
+            .filter(one -> one.decides(scope) && !one.cutoff().has(CutoffMarker.ADOPTED))
+            .filter(counting::contains)
             .toList();
     return counting.stream()
         .filter(
             one ->
                 !one.cutoff().has(CutoffMarker.AUTOMATIC)
-                    || cutoffs.stream()
-                        .allMatch(cutoff -> one.node().isAmongAncestorsOf(Stream.of(cutoff))));
+                    || byHolders.stream()
+                        .filter(
+                            other -> own.contains(other) || one.cutoff().has(CutoffMarker.ADOPTED))
+                        .allMatch(other -> one.node().isAmongAncestorsOf(Stream.of(other.node()))));
   }
 
   /** A removed device may accept its own writes once the device has joined again as an admin. */

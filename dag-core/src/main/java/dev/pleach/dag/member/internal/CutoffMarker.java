@@ -53,7 +53,9 @@ enum CutoffMarker {
    */
   OWN_ACCOUNT,
   /** No user has asked for the amendment, so the amendment yields to the cutoff of a decision. */
-  AUTOMATIC;
+  AUTOMATIC,
+  /** The amendment repeats {@link Proposals}, so nobody has completed its transactions. */
+  ADOPTED;
 
   /** Returns true if the cutoff of an entry has the marker {@link #VOLUNTARY}. */
   static boolean isVoluntary(Entry entry) {

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * An entry that takes rights from a member or a device. Immutable.
+ * An entry that takes rights from a member or a device, or a {@link RuleDecision}. Immutable.
  *
- * @param subject the id of the member, or the key of the device
+ * @param subject the id of the member, the key of the device, or the entry that changes rules
  * @param remaining the rights that the subject keeps
  * @param earlier the decisions about the subject that are ancestors of this decision
  * @param listings the listing of the entry itself, followed by further listings that belong to the
@@ -54,11 +54,16 @@ record Decision(
     return has(CutoffMarker.CURRENT);
   }
 
+  boolean isAboutRules() {
+    return subject.equals(node().cid().digest());
+  }
+
   /** Returns true if no admin has chosen to limit the subject, so that nothing is revoked. */
   boolean isVoluntary() {
     return has(CutoffMarker.VOLUNTARY)
         || !listings.get(0).isByAdmin()
-        || node().authorization().orElseThrow().isSelfRevocation(node().entry());
+        || (!isAboutRules()
+            && node().authorization().orElseThrow().isSelfRevocation(node().entry()));
   }
 
   /** Returns true if another decision about the same subject is an ancestor of this decision. */
@@ -87,6 +92,13 @@ record Decision(
 
   boolean isDecided(ScopeId scope) {
     return listings.stream().anyMatch(listing -> accepts(listing) && listing.decides(scope));
+  }
+
+  /** Returns true if an admin device has decided a collection from its own copy. */
+  boolean isDecidedByHolder(ScopeId scope) {
+    return listings.stream()
+        .anyMatch(
+            one -> accepts(one) && one.decides(scope) && !one.cutoff().has(CutoffMarker.ADOPTED));
   }
 
   boolean deniesWriting(ScopeId scope) {

@@ -36,7 +36,9 @@ public record Extension(Cid entry, Type type, Value.ByteString payload) {
     REQUEST,
 
     /** Sets the address of a host. A relay may write this type about its own member's devices. */
-    HOST
+    HOST,
+    /** Proposes an amendment. Any member may write this type. */
+    PROPOSAL
   }
 
   static RevocationCutoff encode(Type type, byte[] payload) {

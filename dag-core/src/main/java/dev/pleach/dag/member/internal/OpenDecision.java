@@ -16,30 +16,36 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** A removal or demotion whose undecided collections an admin device may decide. Immutable. */
+/** A removal, demotion or change of rules that may have undecided collections. Immutable. */
 public final class OpenDecision {
   private final Decision decision;
   private final MemberState state;
 
-  private OpenDecision(Decision decision, MemberState state) {
+  OpenDecision(Decision decision, MemberState state) {
     this.decision = decision;
     this.state = state;
   }
 
-  /**
-   * Returns the decisions of admins that a device may amend without a call, and in which one of the
-   * collections is undecided.
-   */
-  public static List<OpenDecision> find(MemberState state, PublicKey device, List<ScopeId> scopes) {
+  /** Returns the decisions of admins for which a device may write an amendment or a proposal. */
+  public static List<OpenDecision> find(MemberState state, PublicKey device) {
     List<Decision> found = new ArrayList<>();
     state
         .adminRecords()
         .revocations()
         .forEach(
-            all -> all.decisions().stream().filter(one -> !one.isVoluntary()).forEach(found::add));
-    return amendable(found, state, device, one -> !scopes.stream().allMatch(one::isDecided));
+            all ->
+                all.decisions().stream()
+                    .filter(one -> one.isCurrent() && !one.isVoluntary())
+                    .forEach(found::add));
+    return state.role(device).filter(Role::mayInvite).isPresent()
+        ? amendable(found, state, device, _ -> true)
+        : found.stream()
+            .sorted(Comparator.comparing(Decision::node))
+            .map(one -> new OpenDecision(one, state))
+            .toList();
   }
 
   /**
@@ -49,8 +55,13 @@ public final class OpenDecision {
   public static List<OpenDecision> findAbout(
       PublicKey subject, MemberState state, PublicKey device, List<ScopeId> scopes) {
     List<Decision> all = state.adminRecords().about(Revocations.subjectOf(subject)).decisions();
-    List<OpenDecision> found = new ArrayList<>(find(state, device, scopes));
-    found.removeIf(one -> one.devices().stream().noneMatch(any -> any.key().equals(subject)));
+    List<OpenDecision> found = new ArrayList<>();
+    if (state.role(device).filter(Role::mayInvite).isPresent()) {
+      find(state, device).stream()
+          .filter(one -> !one.decision.isAboutRules())
+          .filter(one -> one.devices().stream().anyMatch(any -> any.key().equals(subject)))
+          .forEach(found::add);
+    }
     if (!all.isEmpty() && all.get(all.size() - 1).isVoluntary()) {
       found.addAll(
           amendable(
@@ -95,6 +106,29 @@ public final class OpenDecision {
         .sorted(Comparator.comparing(Decision::node))
         .map(one -> new OpenDecision(one, state))
         .toList();
+  }
+
+  /** Returns the entry of a change of rules, or empty for any other decision. */
+  public Optional<Cid> ruleChange() {
+    return Optional.of(decision.node().cid()).filter(_ -> decision.isAboutRules());
+  }
+
+  /** Reads the proposals for the undecided collections. */
+  public Proposals proposals() {
+    return new Proposals(state, decision, decision.isAboutRules() ? List.of() : devices());
+  }
+
+  /**
+   * Returns true if an admin device with a collection must list its blocks. An adopted proposal
+   * does not suffice for a removal, because it awaits no parts of transactions.
+   */
+  public boolean needsHolder(ScopeId scope) {
+    return decision.isAboutRules() ? !isDecided(scope) : !decision.isDecidedByHolder(scope);
+  }
+
+  /** Returns true if the entry of the decision lists its own copy of a collection. */
+  public boolean wasHeldByCaller(ScopeId scope) {
+    return decision.listings().get(0).cutoff().prefixesIn(scope).isPresent();
   }
 
   /** Returns true if some admin has decided a collection. */
@@ -145,6 +179,12 @@ public final class OpenDecision {
 
   /** Returns the devices that lose a right. */
   public List<Device> devices() {
+    if (decision.isAboutRules()) {
+      return state.members().stream()
+          .filter(member -> RuleDecision.mayBind(state, decision, member.id()))
+          .flatMap(member -> member.devices().stream())
+          .toList();
+    }
     if (decision.coversAccount()) {
       return new Accounts(state).devicesOf(Cid.ofBlock(decision.subject()));
     }
@@ -165,8 +205,19 @@ public final class OpenDecision {
    * @param isAutomatic true if no user has asked for the amendment
    */
   public List<byte[]> amend(ReceivedBlocks received, boolean isAutomatic) {
+    return encode(received, cutoff -> isAutomatic ? cutoff.with(CutoffMarker.AUTOMATIC) : cutoff);
+  }
+
+  /** Returns the payloads of the extensions that decide collections which this device lacks. */
+  public List<byte[]> adopt(Map<ScopeId, List<Cid>> tips) {
+    return encode(
+        new ReceivedBlocks(tips, Optional.empty()),
+        cutoff -> cutoff.with(CutoffMarker.AUTOMATIC).with(CutoffMarker.ADOPTED));
+  }
+
+  private List<byte[]> encode(ReceivedBlocks received, UnaryOperator<RevocationCutoff> mark) {
     return CutoffEncoder.encode(received, this::staysWritable).stream()
-        .map(cutoff -> isAutomatic ? cutoff.with(CutoffMarker.AUTOMATIC) : cutoff)
+        .map(mark)
         .map(
             cutoff ->
                 new Amendment(decision.subject(), Optional.of(decision.node().cid()), cutoff)

@@ -184,7 +184,7 @@ public final class RevocationEntries {
   public byte[] beginExtension(Extension.Type type) {
     Optional<Role> role = state.role(author);
     boolean isMove = type == Extension.Type.HOST && role.equals(Optional.of(Role.RELAY));
-    if (!isMove && role.filter(Role::mayInvite).isEmpty()) {
+    if (!isMove && type != Extension.Type.PROPOSAL && role.filter(Role::mayInvite).isEmpty()) {
       throw new IllegalStateException(
           "a member with the role '"
               + role.map(Role::word).orElse("none")

@@ -60,7 +60,7 @@ final class RevocationProblems {
     Peer peer = view.peer();
     Set<String> ids = reported.get(peer);
     run.check(
-        ids.isEmpty() || run.rights.hasAdminDecisions(),
+        ids.isEmpty() || run.rights.hasAdminDecisions() || run.rules.mayRevokeAny(),
         Invariant.REVOCATIONS_REPORTED,
         () -> peer + " reports revoked writes, but no admin has made a decision");
     run.check(

@@ -1,7 +1,9 @@
 package dev.pleach.test.model;
 
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Document;
@@ -15,9 +17,13 @@ import dev.pleach.replica.CollectionRules;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Position;
 import dev.pleach.simulator.SeededRandom;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Changes stored rules, and checks which writes the rules refuse. The ledger does not track the
@@ -62,6 +68,26 @@ final class RuleActions {
     }
   }
 
+  /** The changes of rules in a run, and the writes that these changes may revoke. */
+  static final class History {
+    private record Change(CollectionRules rules, Set<Cid> received) {}
+
+    private final List<Change> changes = new ArrayList<>();
+    private final Map<Cid, Predicate<CollectionRules>> isAllowed = new HashMap<>();
+
+    /** Returns true if a write violates a change whose device lacked the write before its call. */
+    boolean mayRevoke(Cid block) {
+      return isAllowed.containsKey(block)
+          && changes.stream()
+              .anyMatch(
+                  one -> !one.received.contains(block) && !isAllowed.get(block).test(one.rules));
+    }
+
+    boolean mayRevokeAny() {
+      return isAllowed.keySet().stream().anyMatch(this::mayRevoke);
+    }
+  }
+
   private RuleActions() {}
 
   static void setUp(Run run) {
@@ -76,6 +102,7 @@ final class RuleActions {
     CollectionRules rules = random.pick(RULES);
     Set<Role> roles = run.rights.possibleRoles(peer);
     run.log(peer + " sets " + rules);
+    run.rules.changes.add(new History.Change(rules, run.ledger.blocksOn(peer.device)));
     peer.database().setRules(NAME, rules);
     run.check(
         roles.stream().anyMatch(Role::mayInvite),
@@ -107,7 +134,17 @@ final class RuleActions {
     CollectionRules rules = peer.database().rules(NAME);
     run.log(peer + " makes " + attempt + " under " + rules);
     boolean isAllowed = attempt.isAllowed(rules, self.get());
-    boolean isAccepted = isAccepted(attempt, found.get(), random.nextLong());
+    int earlier = run.recorder.size();
+    boolean isAccepted;
+    try {
+      isAccepted = isAccepted(attempt, found.get(), random.nextLong());
+    } finally {
+      run.recorder.blocksSince(earlier).stream()
+          .filter(block -> block.payloadType() != Block.TYPE_MEMBERS)
+          .forEach(
+              block ->
+                  run.rules.isAllowed.put(block.cid(), one -> attempt.isAllowed(one, self.get())));
+    }
     // A connected device may receive other rules, another role or a delete during the call.
     run.check(
         isAccepted == isAllowed
@@ -136,7 +173,7 @@ final class RuleActions {
         .toList();
   }
 
-  /** Checks that the devices have equal rules, and that only a role change has voided a write. */
+  /** Checks that the devices have equal rules, and that only a decision has voided a write. */
   static void checkFinal(Run run, List<Peer> compared) {
     if (!run.has(Feature.STORED_RULES)) {
       return;
@@ -154,7 +191,8 @@ final class RuleActions {
               .documents()) {
         run.check(
             run.rights.hasDecisions()
-                || run.ask(peer, replica -> replica.uncounted(document)).isEmpty(),
+                || run.ask(peer, replica -> replica.uncounted(document)).stream()
+                    .allMatch(run.rules::mayRevoke),
             Invariant.DURABILITY,
             () -> peer + " ignores an accepted write of " + document);
       }

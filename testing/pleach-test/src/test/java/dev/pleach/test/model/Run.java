@@ -50,6 +50,7 @@ final class Run {
   final Ledger ledger;
   final Calls calls = new Calls(this);
   final Rights rights = new Rights(this);
+  final RuleActions.History rules = new RuleActions.History();
   final SignIns signIns = new SignIns(this);
   final AccountChecks accounts = new AccountChecks(this);
   final InviteExpiries expiries = new InviteExpiries(this);

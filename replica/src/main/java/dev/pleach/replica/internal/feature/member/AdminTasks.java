@@ -4,7 +4,6 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.internal.Backports;
-import dev.pleach.dag.member.Role;
 import dev.pleach.dag.member.internal.AwaitedParts;
 import dev.pleach.dag.member.internal.Extension;
 import dev.pleach.dag.member.internal.OpenDecision;
@@ -25,19 +24,20 @@ import dev.pleach.replica.internal.kernel.scheduling.JobRunner;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.stream.Stream;
 
 /**
  * Does what a member log needs from an admin device without a call: decides undecided collections,
- * accepts the late parts of kept transactions, and records the expiry of invites. Must be used only
- * on the engine thread.
+ * accepts the late parts of kept transactions, and records the expiry of invites. Other devices
+ * only propose listings for undecided collections. Must be used only on the engine thread.
  */
 public final class AdminTasks
     implements CommitListener,
@@ -61,7 +61,7 @@ public final class AdminTasks
   private final Set<DatabaseId> due = new LinkedHashSet<>();
 
   /** The databases in which this device could decide a collection. */
-  private final Set<DatabaseId> undecided = new LinkedHashSet<>();
+  private final Map<DatabaseId, UndecidedCollections> undecided = new LinkedHashMap<>();
 
   /** The databases in which listings await parts of transactions. */
   private final Map<DatabaseId, TransactionCompleter> completers = new HashMap<>();
@@ -85,9 +85,18 @@ public final class AdminTasks
 
   @Override
   public void memberLogChanged(DatabaseId database) {
-    if (scopes.logs().log(database).role().filter(Role::mayInvite).isPresent()) {
+    LocalMemberLog log = scopes.logs().log(database);
+    Optional.ofNullable(undecided.get(database)).ifPresent(UndecidedCollections::onLogChanged);
+    if (UndecidedCollections.isAdmin(log)
+        || (log.role().isPresent() && !OpenDecision.find(log.state(), log.self()).isEmpty())) {
       checkSoon(database);
     }
+  }
+
+  @Override
+  public void scopeDownloaded(ScopeId scope) {
+    databaseOf(scope).map(undecided::get).ifPresent(waiting -> waiting.onDownloaded(scope));
+    scopeInSync(scope);
   }
 
   @Override
@@ -100,7 +109,7 @@ public final class AdminTasks
     databaseOf(scope)
         .filter(
             one ->
-                undecided.contains(one)
+                undecided.containsKey(one)
                     || completerOf(one).filter(TransactionCompleter::isDue).isPresent())
         .ifPresent(this::checkSoon);
   }
@@ -124,7 +133,7 @@ public final class AdminTasks
 
   @Override
   public void syncStateChanged() {
-    undecided.forEach(this::checkSoon);
+    undecided.keySet().forEach(this::checkSoon);
   }
 
   @Override
@@ -146,13 +155,15 @@ public final class AdminTasks
       DatabaseId database = due.iterator().next();
       LocalMemberLog log = scopes.logs().log(database);
       Optional.ofNullable(timers.remove(database)).ifPresent(Scheduler.Cancellation::cancel);
-      undecided.remove(database);
+      Optional<UndecidedCollections> waiting = Optional.ofNullable(undecided.remove(database));
       Optional<TransactionCompleter> completer = Optional.ofNullable(completers.remove(database));
-      if (scopes.find(log.name().scope()).isPresent()
-          && log.isJoined()
-          && log.role().filter(Role::mayInvite).isPresent()) {
-        decideCollections(log);
-        Stream.of(completeTransactions(log, completer), expireInvites(log))
+      if (scopes.find(log.name().scope()).isPresent() && log.isJoined() && log.role().isPresent()) {
+        List<Optional<Duration>> delays = new ArrayList<>(List.of(decideCollections(log, waiting)));
+        if (UndecidedCollections.isAdmin(log)) {
+          delays.add(completeTransactions(log, completer));
+          delays.add(expireInvites(log));
+        }
+        delays.stream()
             .flatMap(Optional::stream)
             .min(Duration::compareTo)
             .ifPresent(
@@ -165,20 +176,20 @@ public final class AdminTasks
     return !due.isEmpty();
   }
 
-  /** Completes the decisions of admins once no connected peer has anything more to send. */
-  private void decideCollections(LocalMemberLog log) {
-    List<OpenDecision> open =
-        OpenDecision.find(log.state(), log.self(), writer.completeScopes(log));
-    if (open.isEmpty()) {
-      return;
+  /** Returns the time after which the undecided collections must be checked again. */
+  private Optional<Duration> decideCollections(
+      LocalMemberLog log, Optional<UndecidedCollections> former) {
+    List<UndecidedCollections.Task> tasks = UndecidedCollections.findTasks(log, writer);
+    if (tasks.isEmpty()) {
+      return Optional.empty();
     }
-    undecided.add(log.database());
-    // A transaction may have parts in any collection.
-    if (scopes.scopesOf(log.database()).stream()
-        .allMatch(
-            scope -> links.peersWithNothingToSend(scope).containsAll(links.peersSharing(scope)))) {
-      write(log, Extension.Type.AMENDMENT, writer.amendments(log, open, true));
-    }
+    UndecidedCollections waiting =
+        former.orElseGet(
+            () ->
+                new UndecidedCollections(
+                    ports, links, writer, log, (type, payloads) -> write(log, type, payloads)));
+    undecided.put(log.database(), waiting);
+    return waiting.run(log, tasks, scopes.scopesOf(log.database()));
   }
 
   /** Returns the time after which the awaited parts must be checked again. */

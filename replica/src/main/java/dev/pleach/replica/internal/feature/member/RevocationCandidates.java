@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.feature.member;
 
 import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
@@ -59,7 +60,24 @@ final class RevocationCandidates implements BackgroundJob {
   /** Empty before the first step. */
   private Optional<Progress> progress = Optional.empty();
 
-  private record Author(AuthorRights rights, Set<DocumentId> candidates) {}
+  /**
+   * The inputs and the result of the search for one author.
+   *
+   * @param laterRules the changes of rules that may bind the author, and their listings
+   */
+  record Author(AuthorRights rights, Set<Cid> laterRules, Set<DocumentId> candidates) {
+    static Author of(MemberState state, Scopes scopes, ScopeId scope, AuthorId author) {
+      return new Author(
+          state.rights(author, scope),
+          scopes.access(scope).laterRules().map(one -> one.entriesFor(author)).orElse(Set.of()),
+          new TreeSet<>());
+    }
+
+    /** Returns true if a decision may have revoked an act of the author. */
+    boolean isRestricted() {
+      return !rights.writes().isAll() || rights.hasLostRole() || !laterRules.isEmpty();
+    }
+  }
 
   private record Progress(
       MemberState state, boolean hasRules, boolean knowsAuthors, Position position) {}
@@ -76,11 +94,6 @@ final class RevocationCandidates implements BackgroundJob {
     this.scopes = scopes;
     this.log = log;
     this.scope = scope;
-  }
-
-  /** Returns true if a decision may have revoked an act of an author. */
-  static boolean isRestricted(AuthorRights rights) {
-    return !rights.writes().isAll() || rights.hasLostRole();
   }
 
   /** Returns the one iterator over the candidates. Must be called after the last step. */
@@ -115,9 +128,8 @@ final class RevocationCandidates implements BackgroundJob {
     long scanned = stored.isPresent() ? Long.MAX_VALUE : 0;
     for (var row : stored.orElse(Map.of()).entrySet()) {
       Author author = authorOf(state, row.getKey());
-      if (isRestricted(author.rights())) {
-        Optional<ScanResult> cached =
-            row.getValue().filter(one -> isValid(one, author.rights(), hasRules));
+      if (author.isRestricted()) {
+        Optional<ScanResult> cached = row.getValue().filter(one -> isValid(one, author, hasRules));
         cached.ifPresent(one -> author.candidates().addAll(one.documents()));
         if (cached.map(ScanResult::isOutdated).orElse(true)) {
           scanned = Math.min(scanned, cached.map(ScanResult::sequence).orElse(0L));
@@ -132,8 +144,7 @@ final class RevocationCandidates implements BackgroundJob {
   }
 
   private Author authorOf(MemberState state, AuthorId author) {
-    return authors.computeIfAbsent(
-        author, _ -> new Author(state.rights(author, scope), new TreeSet<>()));
+    return authors.computeIfAbsent(author, _ -> Author.of(state, scopes, scope, author));
   }
 
   /** The change log also returns the documents that change during the scan. */
@@ -144,7 +155,11 @@ final class RevocationCandidates implements BackgroundJob {
       for (Tip tip : local.rows().tips(document)) {
         Author author = authorOf(log.state(), tip.author());
         if (!author.rights().writes().names(tip.cid())
-            || (author.rights().hasLostRole() && needsFormerRole(access, document, tip.author()))) {
+            || (author.rights().hasLostRole() && needsFormerRole(access, document, tip.author()))
+            || access
+                .laterRules()
+                .filter(one -> one.bindsAny(document, tip.author()))
+                .isPresent()) {
           author.candidates().add(document);
         }
       }
@@ -168,8 +183,8 @@ final class RevocationCandidates implements BackgroundJob {
     return authors.entrySet().stream()
         .anyMatch(
             one ->
-                !inputsOf(one.getValue().rights(), false)
-                    .equals(inputsOf(log.state().rights(one.getKey(), scope), false)));
+                !inputsOf(one.getValue(), false)
+                    .equals(inputsOf(Author.of(log.state(), scopes, scope, one.getKey()), false)));
   }
 
   /** Returns true if a block was concurrent with a demotion, and the role may matter. */
@@ -196,9 +211,9 @@ final class RevocationCandidates implements BackgroundJob {
     Map<AuthorId, Optional<ScanResult>> rows = new HashMap<>();
     authors.forEach(
         (id, author) -> {
-          if (isRestricted(author.rights())
+          if (author.isRestricted()
               && author.candidates().size() <= ScopeAuthors.RESULT_DOCUMENTS_MAX) {
-            Digest inputs = inputsOf(author.rights(), end.hasRules());
+            Digest inputs = inputsOf(author, end.hasRules());
             List<DocumentId> candidates = List.copyOf(author.candidates());
             rows.put(id, Optional.of(new ScanResult(inputs, sequence, false, candidates)));
           } else if (!end.knowsAuthors()) {
@@ -215,12 +230,15 @@ final class RevocationCandidates implements BackgroundJob {
   }
 
   /** Rules only add candidates, and an application may set its write rule late in a start. */
-  private static boolean isValid(ScanResult result, AuthorRights rights, boolean hasRules) {
-    return result.inputs().equals(inputsOf(rights, hasRules))
-        || (!hasRules && result.inputs().equals(inputsOf(rights, true)));
+  private static boolean isValid(ScanResult result, Author author, boolean hasRules) {
+    return result.inputs().equals(inputsOf(author, hasRules))
+        || (!hasRules && result.inputs().equals(inputsOf(author, true)));
   }
 
-  private static Digest inputsOf(AuthorRights rights, boolean hasRules) {
+  private static Digest inputsOf(Author author, boolean hasRules) {
+    AuthorRights rights = author.rights();
+    Set<Cid> entries = new TreeSet<>(rights.version());
+    entries.addAll(author.laterRules());
     return Digest.sha256(
         DagCbor.encode(
             Value.of(
@@ -229,6 +247,6 @@ final class RevocationCandidates implements BackgroundJob {
                     Value.of(hasRules),
                     rights.writes().toValue(),
                     Value.of(rights.hasLostRole()),
-                    Value.of(rights.version().stream().sorted().map(Value::of).toList())))));
+                    Value.of(entries.stream().map(Value::of).toList())))));
   }
 }

@@ -13,6 +13,7 @@ import dev.pleach.replica.Problem;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.ApplicationWarnings;
 import dev.pleach.replica.internal.MemberRule;
+import dev.pleach.replica.internal.kernel.access.LaterRules;
 import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
 import dev.pleach.replica.internal.kernel.access.RuleRecords;
 import dev.pleach.replica.internal.kernel.access.ScopeAccess;
@@ -42,7 +43,7 @@ import java.util.function.Consumer;
 
 /**
  * Applies the consequences of changed rules. Documents are merged again if their blocks name a rule
- * change that has lost or regained its effect.
+ * change that has lost or regained its effect, or if a change starts or ceases to bind the blocks.
  *
  * <p>A state record named {@code rules/}, the id of the log's scope, {@code /} and the id of a
  * scope contains the digests of the extensions for which that work is complete. Must be used only
@@ -188,6 +189,13 @@ public final class RuleChangeHandler implements MemberLogListener, ScopeListener
         page.stream().filter(document -> isAffected(scan, document)).toList();
     if (!affected.isEmpty()) {
       reevaluate.accept(affected);
+      AuthorizationReevaluator.reportRevokedLocalWrites(
+          local,
+          scopes,
+          events,
+          scan.scope(),
+          affected,
+          "an admin has concurrently set a rule that forbids them");
     }
     if (page.size() == PAGE_SIZE) {
       position = Arrays.copyOf(page.get(PAGE_SIZE - 1).bytes(), ID_BYTES + 1);
@@ -209,7 +217,14 @@ public final class RuleChangeHandler implements MemberLogListener, ScopeListener
 
   private boolean isAffected(Scan scan, DocumentId document) {
     Set<List<Cid>> states = new HashSet<>();
+    LaterRules later = scopes.access(scan.scope()).laterRules().orElseThrow();
     try {
+      // The listings of an entry that has lost its effect are unknown.
+      if (!scan.now().containsAll(scan.before())
+          || later.bindsAny(document, _ -> true, scan.before()::contains)
+          || later.bindsAny(document, _ -> true, scan.now()::contains)) {
+        return true;
+      }
       local
           .blocks()
           .forEachPage(

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -41,6 +42,7 @@ final class RuleFilter {
   private final ScopeId scope;
   private final Supplier<UnaryOperator<Block>> openers;
   private final DocumentIdFinder ids;
+  private final LaterRules later;
   private final Map<List<Cid>, NamedState> namedStates = new HashMap<>();
 
   private Optional<MemberRule> writeRule = Optional.empty();
@@ -67,6 +69,11 @@ final class RuleFilter {
     this.scope = scope;
     this.openers = openers;
     this.ids = new DocumentIdFinder(scope, local, openers);
+    this.later = new LaterRules(log, scope, local);
+  }
+
+  LaterRules laterRules() {
+    return later;
   }
 
   void setWriteRule(MemberRule rule) {
@@ -102,11 +109,12 @@ final class RuleFilter {
     return writeRule.isPresent() || !effective.isEmpty();
   }
 
-  boolean suppliesMissingId(Block block) {
-    return ids.suppliesMissingId(block);
+  boolean suppliesMissingInput(Block block) {
+    return ids.suppliesMissingId(block) || later.listsEarlierBlocks(block);
   }
 
-  void clearMissingId(DocumentId document) {
+  void clearMissingInput(DocumentId document) {
+    later.clearUnlistedBlocks(document);
     ids.clearMissing(document);
   }
 
@@ -143,7 +151,42 @@ final class RuleFilter {
         violations.add(block.cid());
       }
     }
+    violations.addAll(laterViolations(blocks, reducedRoles));
     return Collections.unmodifiableSet(violations);
+  }
+
+  /** Returns the blocks of one document that violate a change which their authors have missed. */
+  Set<Cid> laterViolations(List<Block> blocks, Map<Cid, Role> reducedRoles) {
+    Function<ScopeSecret, Optional<Value>> id = ids.search(blocks, Optional.empty());
+    BiPredicate<LaterRules.Change, Block> binds = later.bindsAmong(blocks);
+    UnaryOperator<Block> opener = openers.get();
+    Set<Cid> violations = new HashSet<>();
+    for (Block block : blocks) {
+      List<LaterRules.Change> missed = later.missedAt(block.fields().authority(), block.author());
+      if (!missed.isEmpty()
+          && block.stored().payloadType() != Block.TYPE_PURGE
+          && toWrite(block, opener, Optional.ofNullable(reducedRoles.get(block.cid())))
+              .filter(write -> violatesAny(write, missed, id, binds))
+              .isPresent()) {
+        violations.add(block.cid());
+      }
+    }
+    return violations;
+  }
+
+  private boolean violatesAny(
+      CheckedWrite write,
+      List<LaterRules.Change> missed,
+      Function<ScopeSecret, Optional<Value>> id,
+      BiPredicate<LaterRules.Change, Block> binds) {
+    return missed.stream()
+        .anyMatch(
+            change ->
+                change.forbids(
+                        scope,
+                        write.block().document(),
+                        rules -> findStoredViolation(write, rules, id).isPresent())
+                    && binds.test(change, write.block()));
   }
 
   /** Returns the blocks for {@link ScopeAccess#violatesWriteRule}, including revoked blocks. */
@@ -200,9 +243,26 @@ final class RuleFilter {
       return false;
     }
     // The signer could have named the same state in a block of its own.
-    NamedState written = stateAt(view.fields().authority());
-    NamedState named = written.members().mayWrite(record.author(), scope) ? written : signed;
-    return findStoredViolation(write, named, reducedRole, id).isEmpty();
+    List<Cid> written = view.fields().authority();
+    List<Cid> heads =
+        stateAt(written).members().mayWrite(record.author(), scope)
+            ? written
+            : record.fields().authority();
+    return findStoredViolation(write, stateAt(heads), reducedRole, id).isEmpty()
+        && !violatesAny(
+            write, later.missedAt(heads, record.author()), id, later.bindsAmong(List.of(view)));
+  }
+
+  /** Returns empty if no rule can forbid a block. */
+  private Optional<CheckedWrite> toWrite(
+      Block block, UnaryOperator<Block> opener, Optional<Role> reducedRole) {
+    MemberState named = stateAt(block.fields().authority()).members();
+    Optional<Cid> member = named.memberId(block.author());
+    Optional<Role> role = reducedRole.or(() -> named.role(block.author()));
+    return member.isEmpty() || role.isEmpty() || (writeRule.isEmpty() && role.get() == Role.OWNER)
+        ? Optional.empty()
+        : Optional.of(
+            new CheckedWrite(block, Payload.of(opener.apply(block)), member.get(), role.get()));
   }
 
   private Optional<String> findViolation(
@@ -212,17 +272,14 @@ final class RuleFilter {
       Function<ScopeSecret, Optional<Value>> id,
       boolean isLocal) {
     NamedState named = stateAt(block.fields().authority());
-    Optional<Cid> member = named.members().memberId(block.author());
-    Optional<Role> role = reducedRole.or(() -> named.members().role(block.author()));
-    if (member.isEmpty() || role.isEmpty() || (writeRule.isEmpty() && role.get() == Role.OWNER)) {
+    CheckedWrite write = toWrite(block, opener, reducedRole).orElse(null);
+    if (write == null) {
       return Optional.empty();
     }
-    CheckedWrite write =
-        new CheckedWrite(block, Payload.of(opener.apply(block)), member.get(), role.get());
     // Drops from before the write rule was recorded keep their effect.
     if (!block.isStub()
         && violatesWriteRule(write, id, isLocal || named.seen().writeRule().isPresent())) {
-      return Optional.of(FORBIDDEN_BY_WRITE_RULE + "; its role is '" + role.get().word() + "'");
+      return Optional.of(FORBIDDEN_BY_WRITE_RULE + "; its role is '" + write.role().word() + "'");
     }
     return findStoredViolation(write, named, reducedRole, id);
   }
@@ -298,6 +355,7 @@ final class RuleFilter {
   }
 
   boolean lacksInput(DocumentId document) {
-    return hasRules() && (hasUnreadableRow || ids.isMissing(document));
+    return hasRules()
+        && (hasUnreadableRow || ids.isMissing(document) || later.hasUnlistedBlocks(document));
   }
 }

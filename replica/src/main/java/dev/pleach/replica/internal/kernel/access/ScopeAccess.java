@@ -263,6 +263,16 @@ public interface ScopeAccess {
     return false;
   }
 
+  /** Returns the changes of rules that bind unaware authors, or empty for a public scope. */
+  default Optional<LaterRules> laterRules() {
+    return Optional.empty();
+  }
+
+  /** Returns true if a stored block of an author violates a rule that the author has missed. */
+  default boolean violatesLaterRule(DocumentId document, AuthorId author) {
+    return false;
+  }
+
   /** Returns true if the member log records a write rule that differs from this device's rule. */
   default boolean hasOtherWriteRule() {
     return false;
@@ -310,8 +320,8 @@ public interface ScopeAccess {
   }
 
   /**
-   * Returns true if the rules were applied to a document while its {@code _id} or the key of a rule
-   * was missing.
+   * Returns true if the rules were applied to a document while its {@code _id}, the key of a rule,
+   * or possibly a listed block was missing.
    */
   default boolean lacksRuleInput(DocumentId document) {
     return false;
