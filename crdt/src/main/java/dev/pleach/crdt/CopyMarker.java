@@ -105,6 +105,18 @@ public record CopyMarker(int rank, List<Long> sources) {
     return copied;
   }
 
+  /**
+   * Returns true if an edit counts twice, or if an edit inside a skipped copy may have no effect.
+   * The result is false again after a write that follows both blocks.
+   */
+  public static boolean hasCollision(DocumentState state) {
+    Causality causality = state.causality();
+    Map<Integer, CopyMarker> copies = findCopies(causality);
+    return copies.size() > 1
+        && new CopyCollisions(causality.events(), copies, findDuplicates(causality, copies))
+            .hasUnansweredCollision();
+  }
+
   /** Returns the events that repeat a source of a preferred copy. Reads all payloads. */
   static BitSet findDuplicates(Causality causality) {
     return findDuplicates(causality, findCopies(causality));

@@ -91,6 +91,7 @@ class CopyMarkerTest {
     Replica merged = withIncrement(1, CopyMarker.UNPRIVILEGED, 1, 7L);
     assertThat(merged.pull(withIncrement(2, CopyMarker.UNPRIVILEGED, 10, 7L)).get("n"))
         .isEqualTo(Value.of(11));
+    assertThat(hasCollision(merged)).isTrue();
   }
 
   @Example
@@ -182,8 +183,31 @@ class CopyMarkerTest {
     assertThat(later.get("note")).isEqualTo(Value.of("c"));
   }
 
+  private static boolean hasCollision(Replica device) {
+    return CopyMarker.hasCollision(device.query(DocumentEditor::state));
+  }
+
   @Example
-  void editInsideASkippedCopy_lacksTheCopiedContent() {
+  void hasCollision_editsBesideASkippedCopy_isFalse() {
+    Replica later = withList(2);
+    later.edit(editor -> editor.push(LIST, List.of(Value.of(5))).increment(N, Value.of(10)));
+
+    assertThat(hasCollision(later.pull(withList(1)))).isFalse();
+  }
+
+  @Example
+  void hasCollision_elementOfASkippedCopyIsReplaced_isTrueUntilTheNextEdit() {
+    Replica later = withList(2);
+    later.edit(editor -> editor.set(LIST.index(0), Value.of(5)));
+    assertThat(hasCollision(later.pull(withList(1)))).isTrue();
+
+    later.edit(editor -> editor.set(LIST.index(0), Value.of(5)));
+
+    assertThat(hasCollision(later)).isFalse();
+  }
+
+  @Example
+  void editInsideASkippedCopy_isACollision() {
     Replica later = withList(2);
     later.edit(
         editor -> editor.set(Path.parse("list.0.done"), Value.of(true)).insertText(NOTE, 2, "c"));
@@ -192,5 +216,6 @@ class CopyMarkerTest {
 
     assertThat(later.get("list.0.done")).isEqualTo(Value.of(false));
     assertThat(later.snapshot().conflicts(NOTE)).containsExactly(Value.of("c"), Value.of("ab"));
+    assertThat(hasCollision(later)).isTrue();
   }
 }

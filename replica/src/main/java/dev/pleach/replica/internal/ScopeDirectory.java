@@ -56,6 +56,13 @@ public interface ScopeDirectory {
     return CompletableFuture.completedFuture(null);
   }
 
+  /**
+   * Calls {@code Erasures.rebaseScope} if a scope whose erasure is revoked is a local collection.
+   */
+  default CompletionStage<Void> rebaseHiddenEdits(ScopeMembership catalogue, ScopeId restored) {
+    return CompletableFuture.completedFuture(null);
+  }
+
   /** Returns true if {@link #isBlocked} may be true for some scope. */
   default boolean hasBlockedScopes() {
     return false;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
 import dev.pleach.dag.member.internal.MemberState;
 import dev.pleach.docdb.Collection;
@@ -610,6 +611,48 @@ class RevertedErasureTest {
     assertThat(team.collection(team.ann, "till").findById("new")).contains(last);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void acceptWrites_toACollectionThatARevokedErasureHides_returnsTheWrites(boolean hasRules) {
+    if (hasRules) {
+      setRules();
+    }
+    insertAfterCollectionErasure();
+    team.collection(cat, "till").insertOne(Document.of("_id", "unsent"));
+    Members members = team.database(team.ann).members();
+    members.grant("cat", Role.READ, List.of());
+    demoteBob();
+    team.connect();
+    team.ann.restart();
+    members = team.database(team.ann).members();
+    assertThat(members.revokedWrites("cat").get("till"))
+        .containsExactlyInAnyOrder(Value.of("new"), Value.of("unsent"));
+
+    members.acceptWrites("cat");
+    team.connect();
+
+    assertThat(team.collection(team.ann, "till").find().toList())
+        .containsExactlyInAnyOrder(
+            Document.of("_id", "x", "sum", 100),
+            Document.of("_id", "new", "visits", 1),
+            Document.of("_id", "unsent"));
+    team.network.assertConverged(team.ann, bob, cat);
+  }
+
+  @Test
+  void eraseCollection_withRulesRevokedAfterTheAuthorHasLeft_returnsTheWrite() {
+    setRules();
+    insertAfterCollectionErasure();
+    team.database(cat).members().signOut();
+    team.network.meet(bob, cat);
+
+    demoteBob();
+    team.connect();
+
+    assertThat(team.collection(team.ann, "till").findById("new"))
+        .contains(Document.of("_id", "new", "visits", 1));
+  }
+
   @Test
   void eraseCollection_revoked_doesNotCopyRevokedWrites() {
     insertAfterCollectionErasure();
@@ -683,7 +726,7 @@ class RevertedErasureTest {
   }
 
   @Test
-  void revert_laterRuleForbidsTheAuthorsCopy_hidesAndReportsTheEdit() {
+  void revert_laterRuleForbidsTheAuthorsCopy_returnsTheEdit() {
     insertAfterErasure(cat);
     demoteBob();
     team.database(team.ann).setRules("till", CollectionRules.NONE.withField("visits", Role.ADMIN));
@@ -693,8 +736,42 @@ class RevertedErasureTest {
     List<Problem> problems = watchProblems(team.ann);
     team.connect();
 
-    assertThat(team.collection(team.ann, "till").findById("x"))
-        .contains(Document.of("_id", "x", "sum", 100));
-    assertThat(problems).hasSize(1);
+    assertHasEditOnce(team.ann);
+    assertHasEditOnce(cat);
+    assertThat(problems).isEmpty();
+  }
+
+  @Test
+  void revert_ofAnInsertOnlyDocument_returnsTheSecondInsert() {
+    team.database(team.ann).setRules("till", CollectionRules.NONE.withInsertOnly());
+    team.connect();
+    String id = team.database(cat).members().self().orElseThrow().id() + ":1";
+    team.collection(cat, "till").insertOne(Document.of("_id", id, "first", 1));
+    team.connect();
+    team.network.disconnectAll();
+    team.collection(bob, "till").eraseById(id);
+    team.network.meet(bob, cat);
+    team.collection(cat, "till").insertOne(Document.of("_id", id, "second", 2));
+
+    demoteBob();
+    team.connect();
+
+    assertThat(team.collection(cat, "till").findById(id))
+        .contains(Document.of("_id", id, "first", 1, "second", 2));
+  }
+
+  @Test
+  void revokedCopy_withAnEditOfItsElement_isReportedAfterAGrant() {
+    insertAfterErasure(cat);
+    copyOnBothDevices();
+    team.collection(cat, "till").updateOne(Filter.eq("_id", "x"), Update.pull("tags", "a"));
+    List<Problem> problems = watchProblems(cat);
+
+    team.database(team.ann).members().grant("cat", Role.WRITE, List.of());
+    team.connect();
+
+    assertThat(problems)
+        .extracting(Problem::document)
+        .containsExactly(Optional.of(team.collection(cat, "till").documentId("x")));
   }
 }

@@ -21,11 +21,6 @@ enum Cause {
   EVICTED_DELETE,
 
   /**
-   * A decision has revoked the erasure of a collection and a later write to the new collection.
-   * Accepting the writes does not restore that write.
-   */
-  RECREATED_COLLECTION,
-  /**
    * The revert of a node's deletion has no effect, because a concurrent revert has removed its
    * parent.
    */

@@ -209,13 +209,7 @@ final class CopyChecks {
         && !edit.write.stream().allMatch(run.model.writesIn(shown)::contains)) {
       run.fail(
           Invariant.DURABILITY,
-          Cause.RECREATED_COLLECTION.when(
-              run.rights.isContested(edit)
-                  && !edit.document
-                      .scope()
-                      .scopeId()
-                      .equals(
-                          run.owner().database().scope(edit.location().collection()).scopeId())),
+          Optional.empty(),
           edit + " followed a revoked erasure, and is missing in " + shown);
     }
   }

@@ -1,6 +1,5 @@
 package dev.pleach.replica.internal.feature.erasure;
 
-import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
@@ -16,7 +15,6 @@ import dev.pleach.replica.internal.kernel.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.kernel.commit.LocalEdit;
 import dev.pleach.replica.internal.kernel.event.CommitEvent;
 import dev.pleach.replica.internal.kernel.event.CommitListener;
-import dev.pleach.replica.internal.kernel.event.MemberLogListener;
 import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
 import dev.pleach.replica.internal.kernel.event.ScopeListener;
 import dev.pleach.replica.internal.kernel.scheduling.JobRunner;
@@ -37,7 +35,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -58,7 +55,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Must be used only on the engine thread.
  */
-public final class ErasureApplier implements CommitListener, MemberLogListener, ScopeListener {
+public final class ErasureApplier implements CommitListener, ScopeListener {
   private static final Logger LOG = LoggerFactory.getLogger(ErasureApplier.class);
   private static final String APPLIED_PREFIX = StoreSchema.Records.APPLIED_ERASURES;
 
@@ -70,7 +67,6 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
 
   static final int DOCUMENTS_PER_STEP = 32;
 
-  private final Map<ScopeId, Runnable> postponedRebases = new TreeMap<>();
   private final LocalStore local;
   private final Scopes scopes;
   private final Committer committer;
@@ -115,6 +111,7 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
       UnseenEditFinder finder,
       LocalEditRebaser rebaser,
       WallClock clock,
+      ReplicaEvents events,
       GenerationHandler generations,
       Consumer<ScopeId> leave,
       BiConsumer<ScopeMembership, DocumentName> releaseQuota) {
@@ -128,7 +125,7 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
     this.lostEdits = new LostEditsReporter(local, finder, clock);
     this.generations = generations;
     this.discarder = new ScopeDiscarder(local, committer, releaseQuota);
-    this.hiddenEdits = new HiddenEdits(local, scopes, finder, rebaser);
+    this.hiddenEdits = new HiddenEdits(local, scopes, finder, rebaser, events);
   }
 
   /**
@@ -438,18 +435,5 @@ public final class ErasureApplier implements CommitListener, MemberLogListener, 
                     Long.MAX_VALUE));
     found.sort(Comparator.comparingLong(ArrivalOrderReader.OrderedBlock::ordinal));
     return found;
-  }
-
-  /** Repeats the rebases of hidden scopes, because the rights of their authors may have changed. */
-  @Override
-  public void memberLogChanged(DatabaseId database) {
-    List<Runnable> due = List.copyOf(postponedRebases.values());
-    postponedRebases.clear();
-    due.forEach(Runnable::run);
-  }
-
-  /** Runs the rebase of a hidden scope after the next change of a member log. */
-  public void postponeRebase(ScopeId hidden, Runnable rebase) {
-    postponedRebases.put(hidden, rebase);
   }
 }

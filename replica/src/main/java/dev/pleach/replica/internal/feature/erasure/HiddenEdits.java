@@ -2,12 +2,15 @@ package dev.pleach.replica.internal.feature.erasure;
 
 import dev.pleach.crdt.CopyMarker;
 import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.crdt.DocumentState;
+import dev.pleach.crdt.Path;
 import dev.pleach.crdt.Payload;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.codec.DagCbor;
@@ -18,9 +21,12 @@ import dev.pleach.dag.walk.internal.Walk;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.NotAllowedException;
+import dev.pleach.replica.Problem;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.kernel.access.LocalMemberLog;
+import dev.pleach.replica.internal.kernel.access.RuleRecords;
 import dev.pleach.replica.internal.kernel.commit.DocumentRemoval;
+import dev.pleach.replica.internal.kernel.event.ReplicaEvents;
 import dev.pleach.replica.internal.kernel.scope.HistoryReader;
 import dev.pleach.replica.internal.kernel.scope.Scopes;
 import dev.pleach.replica.internal.kernel.store.LocalStore;
@@ -40,7 +46,7 @@ import java.util.function.Predicate;
  * <p>Each copy lists its source blocks in a {@link CopyMarker}, so the restored document tells
  * which edits are still missing, and its merge skips a second copy. Later edits inside a skipped
  * copy are skipped with the copy. A device therefore copies the edits of another author only if
- * that author may no longer write, and normally copies only after a sync.
+ * that author may no longer write them, and normally copies only after a sync.
  *
  * <p>The state record {@code rebase-due/<id of the hidden document>} exists from the revert until
  * this device has copied its edits. Must be used only on the engine thread.
@@ -54,8 +60,16 @@ final class HiddenEdits {
   private final HistoryReader histories;
   private final UnseenEditFinder finder;
   private final LocalEditRebaser rebaser;
+  private final ReplicaEvents events;
+  private final Set<DocumentId> reportedCollisions = new HashSet<>();
 
-  HiddenEdits(LocalStore local, Scopes scopes, UnseenEditFinder finder, LocalEditRebaser rebaser) {
+  HiddenEdits(
+      LocalStore local,
+      Scopes scopes,
+      UnseenEditFinder finder,
+      LocalEditRebaser rebaser,
+      ReplicaEvents events) {
+    this.events = events;
     this.local = local;
     this.scopes = scopes;
     this.histories = new HistoryReader(local, scopes);
@@ -135,7 +149,9 @@ final class HiddenEdits {
     }
     List<Block> written = histories.read(target.documentId());
     Set<Cid> excluded = histories.hiddenBlocks(target.documentId());
-    Set<Long> copied = CopyMarker.copiedSources(LocalEditRebaser.merge(target, written, excluded));
+    DocumentState state = LocalEditRebaser.merge(target, written, excluded);
+    reportCollision(target, state);
+    Set<Long> copied = CopyMarker.copiedSources(state);
     Set<Long> listed = new HashSet<>();
     written.forEach(block -> markerOf(block).ifPresent(marker -> listed.addAll(marker.sources())));
     List<Block> valid = written.stream().filter(one -> !excluded.contains(one.cid())).toList();
@@ -168,6 +184,19 @@ final class HiddenEdits {
                 // The sources of a copy are in a later hidden document, and are copied from there.
                 || markerOf(block).isPresent());
     return pending;
+  }
+
+  private void reportCollision(DocumentName target, DocumentState state) {
+    DocumentId id = target.documentId();
+    if (CopyMarker.hasCollision(state) && reportedCollisions.add(id)) {
+      String message =
+          "two devices have restored the same edit of document "
+              + id
+              + " after a revoked erasure, so that edit may count twice, or a later edit may be"
+              + " missing; compare the document with its history, and correct the document";
+      events.report(
+          Problem.of(Problem.Kind.REVOKED_ERASURE, message).withDocument(target.scope(), id));
+    }
   }
 
   static Optional<CopyMarker> markerOf(Block opened) {
@@ -205,13 +234,16 @@ final class HiddenEdits {
   /**
    * Copies the given edits for which this device is responsible, in separate durable commits.
    *
-   * @param takesOver true to include the edits of the authors who may no longer write
+   * @param takesOver true to include the edits that their authors may no longer write
    * @return the other edits
    * @throws NotAllowedException if this device may not write the copy
    */
   List<Block> copy(
       DocumentName hidden, DocumentName target, List<Block> pending, boolean takesOver) {
     Map<AuthorId, Boolean> isResponsible = new HashMap<>();
+    if (takesOver) {
+      findForbidden(hidden, target, pending).forEach(author -> isResponsible.put(author, true));
+    }
     List<Block> selected = new ArrayList<>();
     List<Block> others = new ArrayList<>();
     for (Block block : pending) {
@@ -229,11 +261,30 @@ final class HiddenEdits {
     return others;
   }
 
+  /** Returns the writers whose own copy the stored rules would refuse. */
+  private List<AuthorId> findForbidden(
+      DocumentName hidden, DocumentName target, List<Block> edits) {
+    if (edits.isEmpty() || !scopes.access(target.scope()).hasRules()) {
+      return List.of();
+    }
+    LocalMemberLog log = scopes.logOf(target.scope()).orElseThrow();
+    RuleRecords rules = RuleRecords.of(log.state());
+    Optional<Value> id =
+        LocalEditRebaser.merge(hidden, histories.read(hidden.documentId()), Set.of())
+            .snapshot()
+            .get(Path.of("_id"));
+    boolean isUpdate = local.name(local.tombstones().current(target).documentId()).isPresent();
+    return edits.stream()
+        .filter(block -> rules.forbidsCopy(log, target.scope(), block, id, isUpdate))
+        .map(Block::author)
+        .toList();
+  }
+
   /**
    * Returns true if an author may no longer write. While a collection is undecided, an admin may
    * still revoke the author's edits, and a copy would escape that revocation.
    */
-  boolean needsTakeover(AuthorId author, ScopeId hidden, ScopeId restored) {
+  private boolean needsTakeover(AuthorId author, ScopeId hidden, ScopeId restored) {
     MemberState state = scopes.logOf(restored).orElseThrow().state();
     return !state.mayWrite(author, restored) && !state.rights(author, hidden).isUndecided();
   }

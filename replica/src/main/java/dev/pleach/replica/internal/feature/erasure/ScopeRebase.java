@@ -4,7 +4,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
-import dev.pleach.dag.block.Tip;
+import dev.pleach.dag.member.Role;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.NotAllowedException;
@@ -19,9 +19,9 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * Rebases the edits of a scope that a reverted erasure has hidden onto the restored scope. Devices
- * no longer sync the hidden scope, so each writer that stores the scope also takes over the edits
- * of the authors who may no longer write. Must be used only on the engine thread.
+ * Rebases the edits of a scope that a reverted erasure has hidden onto the restored scope. An admin
+ * also takes over the edits that their authors may no longer write. So does any writer that stores
+ * the scope, unless the collection has rules. Must be used only on the engine thread.
  *
  * <p>The state record {@code rebased-scope/<hidden scope>} contains the erasure count (8 bytes)
  * that the restored scope had when the last complete run began.
@@ -59,6 +59,10 @@ public final class ScopeRebase {
     this.erasureCount = ByteBuffer.allocate(Long.BYTES).putLong(count).array();
   }
 
+  public ScopeId hidden() {
+    return hidden;
+  }
+
   public ScopeId restored() {
     return restored;
   }
@@ -94,10 +98,11 @@ public final class ScopeRebase {
   public BackgroundJob newRun(boolean isSynced) {
     next = new byte[0];
     wasRefused = false;
-    // The write rule is not applied to the hidden scope, so its blocks may violate the rule.
-    boolean takesOver = isSynced && !scopes.access(restored).hasRules();
+    boolean isAdmin =
+        scopes.logOf(restored).orElseThrow().role().filter(Role::mayInvite).isPresent();
+    boolean takesOver = isSynced && (isAdmin || !scopes.access(restored).hasRules());
     boolean isDue = isDue();
-    return () -> isNeeded() && step(isDue, takesOver);
+    return () -> isNeeded() && scopes.find(hidden).isPresent() && step(isDue, takesOver);
   }
 
   private boolean step(boolean isDue, boolean takesOver) {
@@ -112,12 +117,7 @@ public final class ScopeRebase {
     }
     DocumentId document = page.get(0);
     finder.refreshAuthors();
-    if (local.rows().tips(document).stream()
-        .map(Tip::author)
-        .anyMatch(
-            author ->
-                finder.isLocalAuthor(author)
-                    || (takesOver && edits.needsTakeover(author, hidden, restored)))) {
+    if (takesOver || edits.hasLocalEdits(document)) {
       DocumentName name = local.name(document).orElseThrow();
       try {
         targetOf
