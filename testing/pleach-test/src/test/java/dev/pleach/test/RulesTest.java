@@ -354,6 +354,7 @@ class RulesTest {
     assertAllShow(ORDER, refund);
     assertThat(ofOwner).contains(Problem.Kind.MEMBER_WRITES_REVOKED);
     assertThat(ofBob).contains(Problem.Kind.WRITES_UNCOUNTED);
+    assertThat(database(bob).syncState().isSaved()).isTrue();
     database(owner).members().acceptWrites("bob");
     assertAllShow(ORDER.with("price", 160), refund);
   }

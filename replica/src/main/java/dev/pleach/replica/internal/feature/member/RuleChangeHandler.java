@@ -4,6 +4,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.member.internal.Extension;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
@@ -189,13 +190,7 @@ public final class RuleChangeHandler implements MemberLogListener, ScopeListener
         page.stream().filter(document -> isAffected(scan, document)).toList();
     if (!affected.isEmpty()) {
       reevaluate.accept(affected);
-      AuthorizationReevaluator.reportRevokedLocalWrites(
-          local,
-          scopes,
-          events,
-          scan.scope(),
-          affected,
-          "an admin has concurrently set a rule that forbids them");
+      affected.forEach(document -> reportForbiddenLocalWrites(scan.scope(), document));
     }
     if (page.size() == PAGE_SIZE) {
       position = Arrays.copyOf(page.get(PAGE_SIZE - 1).bytes(), ID_BYTES + 1);
@@ -213,6 +208,19 @@ public final class RuleChangeHandler implements MemberLogListener, ScopeListener
     position = new byte[0];
     scans.remove().log().endScan();
     return !scans.isEmpty();
+  }
+
+  private void reportForbiddenLocalWrites(ScopeId scope, DocumentId document) {
+    ScopeAccess access = scopes.access(scope);
+    if (local.rows().tips(document).stream()
+        .map(Tip::author)
+        .anyMatch(one -> access.isLocalAuthor(one) && access.violatesLaterRule(document, one))) {
+      String message =
+          "changes of this device have no effect because they violate a rule that an admin has set"
+              + " in the meantime; an admin can accept the changes";
+      events.report(
+          Problem.of(Problem.Kind.WRITES_UNCOUNTED, message).withDocument(scope, document));
+    }
   }
 
   private boolean isAffected(Scan scan, DocumentId document) {
