@@ -49,7 +49,8 @@ final class CopyCollisions {
     }
     return !events.isAncestor(copy, other)
         && !duplicates.get(other)
-        && duplicates.stream()
+        && IntStream.range(0, other)
+            .filter(duplicates::get)
             .anyMatch(skipped -> events.isAncestor(skipped, other) && editsInside(other, skipped));
   }
 

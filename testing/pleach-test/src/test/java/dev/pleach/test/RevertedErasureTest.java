@@ -654,6 +654,23 @@ class RevertedErasureTest {
   }
 
   @Test
+  void eraseById_documentThatWasCopiedFromAHiddenCollection_erasesTheSourceToo() {
+    insertAfterCollectionErasure();
+    DocumentId source = team.collection(cat, "till").documentId("new");
+    demoteBob();
+    team.connect();
+
+    assertThat(team.collection(team.ann, "till").eraseById("new")).isTrue();
+    team.connect();
+    cat.restart();
+    team.database(team.ann).members().grant("cat", Role.READ, List.of());
+    team.connect();
+
+    assertThat(team.collection(team.ann, "till").findById("new")).isEmpty();
+    assertThat(team.network.await(cat.pleach().replica().heads(source)).isEmpty()).isTrue();
+  }
+
+  @Test
   void eraseCollection_revoked_doesNotCopyRevokedWrites() {
     insertAfterCollectionErasure();
     team.database(team.ann).members().revoke("cat");

@@ -65,7 +65,12 @@ final class RestoredCollections {
               _ ->
                   replica
                       .erasures()
-                      .rebaseScope(scope, restored, () -> join(newScope.apply(hidden)), targetOf));
+                      .rebaseScope(
+                          catalogue(),
+                          hidden.membership(name),
+                          restored,
+                          () -> join(newScope.apply(hidden)),
+                          targetOf));
     }
     return done;
   }
@@ -73,10 +78,13 @@ final class RestoredCollections {
   /** Joins a hidden scope with its write rule. Like a dropped collection, the scope is inactive. */
   private CompletionStage<?> join(CollectionScope hidden) {
     SyncStates states = replica.internal().syncStates();
-    ScopeId catalogue = secrets.membership(Catalogue.LISTING).scopeId();
     return states
         .expectData(hidden.id())
         .thenCompose(_ -> hidden.join())
-        .thenAccept(scope -> states.markInactive(scope, catalogue));
+        .thenAccept(scope -> states.markInactive(scope, catalogue()));
+  }
+
+  private ScopeId catalogue() {
+    return secrets.membership(Catalogue.LISTING).scopeId();
   }
 }

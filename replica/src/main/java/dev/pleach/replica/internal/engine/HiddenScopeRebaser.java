@@ -122,7 +122,7 @@ public final class HiddenScopeRebaser implements CommitListener {
   @Override
   public void changed(CommitEvent change) {
     if (!rebases.isEmpty()
-        && (change.from().isPresent() || change.cause() == ChangeCause.REEVALUATED)) {
+        && (change.from().isPresent() || change.cause() != ChangeCause.COMMITTED)) {
       rebases.values().removeIf(rebase -> scopes.find(rebase.restored()).isEmpty());
       for (ScopeRebase rebase : List.copyOf(rebases.values())) {
         if (change.scope().equals(rebase.hidden())

@@ -131,13 +131,23 @@ public final class ErasureApplier implements CommitListener, ScopeListener {
   /**
    * Returns the job that rebases the edits of a hidden scope.
    *
+   * @param list the scope whose list contains the revoked erasure
    * @param targetOf returns the name in the restored scope for a hidden document and its history
    */
   public ScopeRebase newScopeRebase(
-      ScopeId hidden,
+      ScopeId list,
+      ScopeMembership hidden,
       ScopeId restored,
       BiFunction<DocumentId, List<Block>, Optional<DocumentName>> targetOf) {
-    return new ScopeRebase(local, scopes, finder, hiddenEdits, hidden, restored, targetOf);
+    return new ScopeRebase(
+        local,
+        scopes,
+        finder,
+        hiddenEdits,
+        hidden.scopeId(),
+        restored,
+        targetOf,
+        new LaterErasures(local, scopes, this, list, hidden, restored));
   }
 
   /** Returns the listener that checks the documents of revoked erasures after each sync. */

@@ -37,8 +37,11 @@ public final class ScopeRebase {
   private final ScopeId restored;
   private final byte[] erasureCount;
   private final BiFunction<DocumentId, List<Block>, Optional<DocumentName>> targetOf;
+  private final LaterErasures erasures;
   private byte[] next = new byte[0];
   private boolean wasRefused;
+
+  private record Run(boolean isDue, boolean takesOver, boolean isAdmin) {}
 
   ScopeRebase(
       LocalStore local,
@@ -47,7 +50,9 @@ public final class ScopeRebase {
       HiddenEdits edits,
       ScopeId hidden,
       ScopeId restored,
-      BiFunction<DocumentId, List<Block>, Optional<DocumentName>> targetOf) {
+      BiFunction<DocumentId, List<Block>, Optional<DocumentName>> targetOf,
+      LaterErasures erasures) {
+    this.erasures = erasures;
     this.local = local;
     this.scopes = scopes;
     this.finder = finder;
@@ -101,14 +106,14 @@ public final class ScopeRebase {
     boolean isAdmin =
         scopes.logOf(restored).orElseThrow().role().filter(Role::mayInvite).isPresent();
     boolean takesOver = isSynced && (isAdmin || !scopes.access(restored).hasRules());
-    boolean isDue = isDue();
-    return () -> isNeeded() && scopes.find(hidden).isPresent() && step(isDue, takesOver);
+    Run run = new Run(isDue(), takesOver, isAdmin);
+    return () -> isNeeded() && scopes.find(hidden).isPresent() && step(run);
   }
 
-  private boolean step(boolean isDue, boolean takesOver) {
+  private boolean step(Run run) {
     List<DocumentId> page = local.rows().pageOfScope(hidden, next, 1);
     if (page.isEmpty()) {
-      if (isDue && !wasRefused) {
+      if (run.isDue && !wasRefused) {
         local
             .store()
             .commit(Batch.ofStates(List.of(StateRecord.put(RECORD + hidden.hex(), erasureCount))));
@@ -117,20 +122,27 @@ public final class ScopeRebase {
     }
     DocumentId document = page.get(0);
     finder.refreshAuthors();
-    if (takesOver || edits.hasLocalEdits(document)) {
+    if (run.takesOver || edits.hasLocalEdits(document)) {
       DocumentName name = local.name(document).orElseThrow();
       try {
         targetOf
             .apply(document, finder.history(document))
-            .ifPresent(
-                target ->
-                    edits.copy(
-                        name, target, edits.findPending(name, target, true, isDue), takesOver));
+            .ifPresent(target -> rebase(run, name, target));
       } catch (NotAllowedException _) {
         wasRefused = true;
       }
     }
     next = Arrays.copyOf(document.bytes(), document.bytes().length + 1);
     return true;
+  }
+
+  private void rebase(Run run, DocumentName source, DocumentName target) {
+    if (!erasures.hasErased(target)) {
+      List<Block> _ =
+          edits.copy(
+              source, target, edits.findPending(source, target, true, run.isDue), run.takesOver);
+    } else if (run.isAdmin && local.tombstones().find(source).isEmpty()) {
+      erasures.erase(source);
+    }
   }
 }
