@@ -3,12 +3,14 @@ package dev.pleach.test.model;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.block.Block;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.CollectionState;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.HostedUser;
 import dev.pleach.replica.Coverage;
+import dev.pleach.replica.Problem;
 import dev.pleach.replica.Replica;
 import dev.pleach.test.DeviceSnapshot;
 import java.util.EnumMap;
@@ -92,13 +94,23 @@ final class HostScanChecks {
       if (filter.matches(expected)
           && !shown.contains(expected)
           && !local.contains(id)
-          && !Exemption.WAITING.covers(full.waiting().contains(id))) {
+          && !Exemption.WAITING.covers(full.waiting().contains(id))
+          && !Exemption.REVOKED_PURGE.covers(lacksOriginalOfRevokedPurge(id))) {
         run.fail(
             Invariant.SCAN_FINDS_ALL,
             Optional.empty(),
             peer + " shows " + withId(shown, expected) + " instead of " + expected);
       }
     }
+  }
+
+  /**
+   * The full member has the originals from the setup, which a purge may have taken from the host.
+   */
+  private boolean lacksOriginalOfRevokedPurge(DocumentId document) {
+    return run.problems.hasAnyReported(Problem.Kind.REVOKED_PURGE)
+        && run.network.await(run.host().pleach().replica().history(document)).stream()
+            .anyMatch(Block::isStub);
   }
 
   private boolean isHostFull() {
