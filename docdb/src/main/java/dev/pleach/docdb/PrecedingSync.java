@@ -91,7 +91,7 @@ final class PrecedingSync {
   }
 
   private static RevocationResult write(Revocation change, boolean wasSynced, Duration timeout) {
-    RevocationResult result = change.write().get();
+    RevocationResult result = change.write().apply(wasSynced);
     List<String> warnings = new ArrayList<>(result.warnings());
     if (!wasSynced && !timeout.isZero()) {
       warnings.add(0, change.need() == Need.SEND ? UNSENT_WRITES : UNRECEIVED_WRITES);

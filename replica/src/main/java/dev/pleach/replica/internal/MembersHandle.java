@@ -393,10 +393,13 @@ public final class MembersHandle {
   /**
    * Removes a device, even a removed one, and returns why the removal is not final. An admin's
    * removal is concurrent with the entries that have arrived since some {@link #heads}.
+   *
+   * @param wasSynced true if a peer or a remote storage has just delivered the database
    */
   public CompletionStage<Optional<FinalityLimit>> removeDevice(
-      PublicKey device, Set<ScopeId> incompleteScopes, List<Cid> knownHeads) {
-    return decisions.removeDevice(device, incompleteScopes, knownHeads);
+      PublicKey device, Set<ScopeId> incompleteScopes, List<Cid> knownHeads, boolean wasSynced) {
+    return decisions.removeDevice(
+        device, new RevocationWriter.Coverage(incompleteScopes, wasSynced), knownHeads);
   }
 
   /**
@@ -413,7 +416,11 @@ public final class MembersHandle {
    */
   public CompletionStage<Void> removeDevice(PublicKey device, Set<ScopeId> incompleteScopes) {
     return memberWriter
-        .writeMembers(database, log -> revocations.removeDevice(log, device, incompleteScopes))
+        .writeMembers(
+            database,
+            log ->
+                revocations.removeDevice(
+                    log, device, new RevocationWriter.Coverage(incompleteScopes, false)))
         .thenAccept(_ -> {});
   }
 

@@ -9,13 +9,16 @@ import static dev.pleach.test.MemberFixture.notes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.DatabaseOptions;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.RevocationResult;
 import dev.pleach.docdb.Update;
 import dev.pleach.port.NameSystem;
 import dev.pleach.replica.Problem;
@@ -94,6 +97,29 @@ class FolderRecoveryTest {
     device.pleach().restore(new ByteArrayInputStream(archive.toByteArray()));
     device.pleach().databases().get(0).setName("db");
     return device;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void removeDevice_thiefStillWritesToTheFolder_revokesThoseWrites(boolean syncsFirst) {
+    TestDevice bob = install("bob");
+    bob.pleach().join(members(laptop).invite(InviteTerms.of(Role.WRITE)), "bob").setName("db");
+    pass();
+    laptop.stop();
+    TestDevice replacement = enterLink(install("replacement"));
+    pass();
+
+    RevocationResult result =
+        members(replacement).removeDevice(laptop.peerId(), syncsFirst ? WAIT : Duration.ZERO);
+    pass();
+    laptop.start();
+    insert(laptop, "stolen");
+    network.pass(Duration.ofMinutes(20));
+
+    assertThat(result.isFinal()).isEqualTo(syncsFirst);
+    assertThat(members(replacement).revokedWrites("laptop")).containsOnlyKeys("notes");
+    assertNotes(replacement, "first");
+    assertNotes(bob, "first");
   }
 
   /** Checks that a device has all notes without a secret in its memory, and that it may write. */

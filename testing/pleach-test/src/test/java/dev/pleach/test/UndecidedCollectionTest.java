@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.RevocationResult;
 import dev.pleach.docdb.UnsentChanges;
 import dev.pleach.replica.CollectionRules;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests decisions that leave a collection undecided. */
 @Tag("long")
@@ -136,6 +138,61 @@ class UndecidedCollectionTest extends MemberFixture {
 
     heal();
     assertNotes(carol, "first", "honest");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void setRules_relayStaysAway_bindsLaterWrites(boolean isLostHost) {
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
+    TestDevice relay = add("relay", isLostHost ? Role.RELAY : Role.READ);
+    TestDevice bob = add("bob", Role.WRITE);
+    add("carol", Role.READ);
+    if (!isLostHost) {
+      members(owner).grant("relay", Role.RELAY, List.of());
+    }
+    relay.stop();
+    network.partition(bob);
+    database(owner).setRules("notes", CollectionRules.NONE.withCreatorOnly());
+    network.pass(isLostHost ? Duration.ofHours(25) : Duration.ofMinutes(1));
+
+    insert(bob, "later");
+    heal();
+
+    assertNotes(owner, "first");
+  }
+
+  @Test
+  void setRules_offlineDeviceKnowsNoMemberYet_keepsTheSavedWrites() {
+    fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
+    TestDevice laptop = add("laptop", Role.ADMIN);
+    Invite invite = invite("bob", Role.WRITE);
+    network.settle();
+    network.partition(owner);
+    insert(join(network.device("bob"), invite), "saved");
+    network.settle();
+
+    database(owner).setRules("notes", CollectionRules.NONE.withCreatorOnly());
+    network.pass(Duration.ofMinutes(1));
+    heal();
+
+    assertNotes(laptop, "first", "saved");
+  }
+
+  @Test
+  void removeDevice_ownDeviceWithoutASync_isFinalOnlyAfterASync() {
+    fill(ApiBridge.createRecoverableDatabase(owner.pleach(), "owner").database());
+    add("bob", Role.WRITE);
+    TestDevice lost =
+        join(network.device("lost"), members(owner).inviteOwnDevice(Optional.empty()));
+    lost.stop();
+    network.partition(owner);
+
+    RevocationResult offline = members(owner).removeDevice(lost.peerId(), Duration.ZERO);
+    heal();
+
+    assertThat(offline.isFinal()).isFalse();
+    assertThat(offline.warnings()).singleElement().asString().contains("sync now");
+    assertThat(members(owner).removeDevice(lost.peerId(), Duration.ZERO).isFinal()).isTrue();
   }
 
   @Test

@@ -9,5 +9,9 @@ public enum FinalityLimit {
   /** An affected device can void the recovery key, because that key was added later. */
   LATE_RECOVERY_KEY,
   /** A concurrent decision about the caller has voided the entry. */
-  VOIDED
+  VOIDED,
+  /**
+   * The caller has removed an own device without a sync, which leaves the collections undecided.
+   */
+  NOT_SYNCED
 }

@@ -62,6 +62,12 @@ record MemberRecord(
     return assignments.isEmpty() ? Optional.empty() : effectiveAssignment().role();
   }
 
+  /** Returns true if the member was added with a role, and has had no other assignment. */
+  boolean hasAlwaysHad(Role only) {
+    return role().equals(Optional.of(only))
+        && assignments.stream().allMatch(one -> one.node().equals(origin));
+  }
+
   /** Returns the collections that the member is limited to. An empty set means all collections. */
   Set<ScopeId> scopes() {
     return assignments.isEmpty() ? Set.of() : effectiveAssignment().scopes();

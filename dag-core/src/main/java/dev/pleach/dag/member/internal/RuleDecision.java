@@ -77,10 +77,8 @@ public final class RuleDecision {
   /** No rule restricts a permanent owner, and a later member cannot name an earlier state. */
   static boolean mayBind(MemberState state, Decision change, Cid member) {
     MemberRecord row = Objects.requireNonNull(state.memberRecords().get(member));
-    boolean isPermanentOwner =
-        row.role().equals(Optional.of(Role.OWNER))
-            && row.assignments().stream().allMatch(one -> one.node().equals(row.origin()));
-    return !isPermanentOwner && !change.node().isAmongAncestorsOf(Stream.of(row.origin()));
+    return !row.hasAlwaysHad(Role.OWNER)
+        && !change.node().isAmongAncestorsOf(Stream.of(row.origin()));
   }
 
   /** Returns the payloads of the amendments that list further blocks, and decide nothing. */

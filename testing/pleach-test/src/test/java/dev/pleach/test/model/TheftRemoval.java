@@ -73,7 +73,14 @@ record TheftRemoval(
         hasNews || (mayLackCollection && atStart == ExpectedFinality.FINAL)
             ? ExpectedFinality.UNKNOWN
             : atStart;
-    boolean isFinal = expected == ExpectedFinality.FINAL || result.isFinal();
+    // Without a sync, the removal of an own device becomes final with the next amendment.
+    boolean awaitsSync =
+        !result.wasSynced()
+            && signIn.member().equals(run.signIns.current(device).member())
+            && result.warnings().stream().anyMatch(one -> one.endsWith("so sync now"))
+            && caller.database().members().unprotectedCollections().isEmpty();
+    boolean isReportedFinal = result.isFinal() || awaitsSync;
+    boolean isFinal = expected == ExpectedFinality.FINAL || isReportedFinal;
     Set<Cid> kept = atStart == ExpectedFinality.FINAL ? decision.received() : log;
     theft.thiefDevices().stream()
         .filter(one -> !one.equals(device))
@@ -81,13 +88,14 @@ record TheftRemoval(
         .filter(one -> !run.signIns.isAmong(run.signIns.current(one), atCall))
         .forEach(known::add);
     TheftRemoval removal = new TheftRemoval(signIn, device, decision, log, known, kept, isFinal);
-    removal.checkResult(run, expected, result);
+    removal.checkResult(run, expected, result, isReportedFinal);
     return removal;
   }
 
-  private void checkResult(Run run, ExpectedFinality expected, RevocationResult result) {
+  private void checkResult(
+      Run run, ExpectedFinality expected, RevocationResult result, boolean isReportedFinal) {
     run.check(
-        expected != (result.isFinal() ? ExpectedFinality.LIMITED : ExpectedFinality.FINAL)
+        expected != (isReportedFinal ? ExpectedFinality.LIMITED : ExpectedFinality.FINAL)
             && (result.isFinal() || !result.warnings().isEmpty()),
         Invariant.FINALITY_REPORTED,
         () -> "the removal of " + device + " by " + caller + " is " + expected + ": " + result);

@@ -101,6 +101,8 @@ class RemovalLimitsTest {
       theft.sync(second, stolen, theft.carl);
       if (recovery.equals("before the removal")) {
         second.pleach().join(theft.recoveryLink());
+        assertNotFinal(theft.remove(second, stolen), "sync now");
+        theft.sync(second);
       } else {
         assertNotFinal(theft.remove(second, stolen), "senior", "recovery link");
         write(second, "between");

@@ -133,7 +133,12 @@ public final class AdminTasks
 
   @Override
   public void syncStateChanged() {
-    undecided.keySet().forEach(this::checkSoon);
+    undecided.forEach(
+        (database, waiting) -> {
+          if (waiting.isStalled()) {
+            checkSoon(database);
+          }
+        });
   }
 
   @Override

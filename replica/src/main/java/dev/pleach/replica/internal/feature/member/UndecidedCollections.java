@@ -4,7 +4,6 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Role;
-import dev.pleach.dag.member.internal.Device;
 import dev.pleach.dag.member.internal.Extension;
 import dev.pleach.dag.member.internal.OpenDecision;
 import dev.pleach.dag.member.internal.Proposals;
@@ -26,7 +25,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 
 /**
  * Decides the undecided collections of one database without a call
@@ -37,6 +35,9 @@ import java.util.function.Predicate;
 final class UndecidedCollections {
   private static final Duration STALL_CHECK = Duration.ofSeconds(10);
   private static final Duration PROPOSAL_DELAY_STEP = Duration.ofMillis(16);
+
+  /** The longest wait for a host, which may be lost. */
+  private static final Duration HOST_WAIT_MAX = Duration.ofDays(1);
 
   private final Ticker ticker;
   private final PeerLinks links;
@@ -49,13 +50,16 @@ final class UndecidedCollections {
   /** The collections that a remote storage has delivered since the last change of the log. */
   private final Set<ScopeId> downloaded = new HashSet<>();
 
+  private boolean isStalled;
+
   /**
    * A decision that needs an entry of this device.
    *
    * @param held the collections that this device lists from its own copy
    * @param proposed the other collections, whose proposals this device adopts
    */
-  record Task(OpenDecision decision, List<ScopeId> held, List<ScopeId> proposed) {}
+  record Task(
+      OpenDecision decision, Proposals proposals, List<ScopeId> held, List<ScopeId> proposed) {}
 
   UndecidedCollections(
       ReplicaPorts ports,
@@ -107,9 +111,12 @@ final class UndecidedCollections {
   private static Task toTask(
       LocalMemberLog log, OpenDecision decision, List<ScopeId> open, Set<ScopeId> complete) {
     Proposals proposals = decision.proposals();
-    Task task = new Task(decision, new ArrayList<>(), new ArrayList<>());
+    Task task = new Task(decision, proposals, new ArrayList<>(), new ArrayList<>());
     for (ScopeId scope : open) {
-      boolean isProposed = proposals.decide(scope);
+      boolean isProposed =
+          proposals.hosts().contains(log.self())
+              ? proposals.isListedByHost(scope)
+              : proposals.isListed(scope);
       boolean needsProposal =
           !decision.isDecided(scope) && !isProposed && proposals.mayPropose(log.self());
       if (complete.contains(scope) && (isAdmin(log) || needsProposal)) {
@@ -119,6 +126,11 @@ final class UndecidedCollections {
       }
     }
     return task;
+  }
+
+  /** Returns true if the last run has waited for a peer that has more to send. */
+  boolean isStalled() {
+    return isStalled;
   }
 
   void onLogChanged() {
@@ -140,7 +152,8 @@ final class UndecidedCollections {
     if (waitNanos > 0) {
       return Optional.of(Duration.ofNanos(waitNanos));
     }
-    if (joined.stream().anyMatch(scope -> links.isAnySending(scope, startNanos))) {
+    isStalled = joined.stream().anyMatch(scope -> links.isAnySending(scope, startNanos));
+    if (isStalled) {
       return Optional.of(STALL_CHECK);
     }
     List<byte[]> payloads = new ArrayList<>();
@@ -149,13 +162,20 @@ final class UndecidedCollections {
       payloads.addAll(adopt(log, task));
     }
     write.accept(isAdmin(log) ? Extension.Type.AMENDMENT : Extension.Type.PROPOSAL, payloads);
-    return Optional.empty();
+    return tasks.stream().anyMatch(this::awaitsHost)
+        ? Optional.of(HOST_WAIT_MAX.plusNanos(waitNanos))
+        : Optional.empty();
+  }
+
+  private boolean awaitsHost(Task task) {
+    return !task.proposals.hosts().isEmpty()
+        && ticker.nanos() - startNanos < HOST_WAIT_MAX.toNanos();
   }
 
   private List<byte[]> list(LocalMemberLog log, Task task) {
     OpenDecision decision = task.decision;
     Set<ScopeId> current = new TreeSet<>(task.held);
-    current.removeIf(isCurrent(log, decision).negate());
+    current.removeIf(scope -> !isCurrent(log, task, scope));
     if (current.isEmpty()) {
       return List.of();
     }
@@ -170,35 +190,36 @@ final class UndecidedCollections {
   }
 
   /**
-   * Returns a test of whether this device has asked the best available source of a collection. The
-   * listing of an outdated device would revoke work that has been saved for a long time.
+   * Returns true if this device has asked the best available source of a collection. The listing of
+   * an outdated device would revoke work that has been saved for a long time.
    */
-  private Predicate<ScopeId> isCurrent(LocalMemberLog log, OpenDecision decision) {
-    Set<PublicKey> relays = decision.proposals().relays();
-    List<Device> devices = decision.devices();
-    if (isRelay(log) || devices.isEmpty()) {
-      return _ -> true;
+  private boolean isCurrent(LocalMemberLog log, Task task, ScopeId scope) {
+    OpenDecision decision = task.decision;
+    Set<PublicKey> hosts = task.proposals.hosts();
+    List<PeerId> inSync = links.peersInSync(scope);
+    if (hosts.contains(log.self())) {
+      return true;
     }
-    boolean isRemovalByHolder = isAdmin(log) && decision.ruleChange().isEmpty();
-    return scope -> {
-      List<PeerId> inSync = links.peersInSync(scope);
-      // The removal of an own device waits for no relay, because a thief may be writing there.
-      if (isRemovalByHolder && (relays.isEmpty() || decision.wasHeldByCaller(scope))) {
-        return writer.knowsAcceptedWork(log, devices, scope);
-      }
-      return relays.isEmpty()
-          ? downloaded.contains(scope) || !inSync.isEmpty()
-          : inSync.stream().map(PeerId::key).anyMatch(relays::contains);
-    };
+    // The removal of an own device waits for no host, because a thief may be writing there.
+    if (awaitsHost(task) && !(isAdmin(log) && decision.wasHeldByCaller(scope))) {
+      return isAdmin(log) && inSync.stream().map(PeerId::key).anyMatch(hosts::contains);
+    }
+    return downloaded.contains(scope)
+        || !inSync.isEmpty()
+        || (isAdmin(log)
+            && decision.ruleChange().isEmpty()
+            && writer.knowsAcceptedWork(log, decision.devices(), scope));
   }
 
   /** A subscriber also lists its own copy, which the proposing device may have lacked. */
   private List<byte[]> adopt(LocalMemberLog log, Task task) {
     Map<ScopeId, List<Cid>> tips = new TreeMap<>();
     for (ScopeId scope : task.proposed) {
-      List<Cid> all = new ArrayList<>(task.decision.proposals().tipsIn(scope));
-      all.addAll(writer.tipsIn(log, task.decision, scope));
-      tips.put(scope, all);
+      if (task.proposals.isListedByHost(scope) || !awaitsHost(task)) {
+        List<Cid> all = new ArrayList<>(task.proposals.tipsIn(scope));
+        all.addAll(writer.tipsIn(log, task.decision, scope));
+        tips.put(scope, all);
+      }
     }
     return tips.isEmpty() ? List.of() : task.decision.adopt(tips);
   }
