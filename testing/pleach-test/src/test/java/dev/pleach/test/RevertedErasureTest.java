@@ -653,11 +653,16 @@ class RevertedErasureTest {
         .contains(Document.of("_id", "new", "visits", 1));
   }
 
-  @Test
-  void eraseById_documentThatWasCopiedFromAHiddenCollection_erasesTheSourceToo() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void eraseById_documentThatWasCopiedFromAHiddenCollection_erasesTheSourceToo(boolean removesBob) {
     insertAfterCollectionErasure();
     DocumentId source = team.collection(cat, "till").documentId("new");
-    demoteBob();
+    if (removesBob) {
+      removeBob();
+    } else {
+      demoteBob();
+    }
     team.connect();
 
     assertThat(team.collection(team.ann, "till").eraseById("new")).isTrue();

@@ -153,7 +153,10 @@ class UndecidedCollectionTest extends MemberFixture {
     relay.stop();
     network.partition(bob);
     database(owner).setRules("notes", CollectionRules.NONE.withCreatorOnly());
-    network.pass(isLostHost ? Duration.ofHours(25) : Duration.ofMinutes(1));
+    if (isLostHost) {
+      members(owner).revoke("relay");
+    }
+    network.pass(Duration.ofMinutes(1));
 
     insert(bob, "later");
     heal();
@@ -187,6 +190,7 @@ class UndecidedCollectionTest extends MemberFixture {
     lost.stop();
     network.partition(owner);
 
+    members(owner).removeDevice(lost.peerId());
     RevocationResult offline = members(owner).removeDevice(lost.peerId(), Duration.ZERO);
     heal();
 

@@ -131,6 +131,11 @@ public final class OpenDecision {
     return decision.listings().get(0).cutoff().prefixesIn(scope).isPresent();
   }
 
+  /** Returns true if a device has made the decision. */
+  public boolean isWrittenBy(PublicKey device) {
+    return decision.node().authorization().orElseThrow().device().equals(device);
+  }
+
   /** Returns true if some admin has decided a collection. */
   public boolean isDecided(ScopeId scope) {
     return decision.isDecided(scope);

@@ -34,8 +34,12 @@ public final class Proposals {
     state.index().activeDevices().forEach(device -> proposers.add(device.key()));
     affected.forEach(device -> proposers.remove(device.key()));
     proposers.removeIf(key -> state.role(key).map(Role::mayInvite).orElse(true));
-    proposers.stream().filter(key -> hasAlwaysBeenARelay(state, key)).forEach(hosts::add);
-    new Hosts(state).former().forEach(hosts::remove);
+    Hosts recorded = new Hosts(state);
+    Set<PublicKey> current = recorded.current().keySet();
+    proposers.stream()
+        .filter(key -> current.contains(key) || hasAlwaysBeenARelay(state, key))
+        .forEach(hosts::add);
+    recorded.former().forEach(hosts::remove);
     state
         .adminRecords()
         .extensions()

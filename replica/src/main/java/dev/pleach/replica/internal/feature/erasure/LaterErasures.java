@@ -25,16 +25,19 @@ record LaterErasures(
     ScopeId list,
     ScopeMembership hidden,
     ScopeId restored) {
-  /** Returns the names that admins have erased after receiving the revoked erasure of the scope. */
+  /** Returns the names whose erasure does not precede a revoked erasure of the whole scope. */
   private Set<DocumentName> find() {
-    Set<Cid> later = new HashSet<>();
+    List<Block> history =
+        local.blocks().history(ScopeMembership.erasureListName(list).documentId());
+    Set<Cid> earlier = new HashSet<>();
     Set<DocumentName> names = new HashSet<>();
-    for (Block block : local.blocks().history(ScopeMembership.erasureListName(list).documentId())) {
+    for (int i = history.size() - 1; i >= 0; i--) {
+      Block block = history.get(i);
       Optional<Erasure> erasure =
           Erasure.of(block).filter(one -> one.scope(scopes.require(list)).equals(restored));
-      if (erasure.filter(Erasure::isEntireScope).isPresent()
-          || block.links().stream().anyMatch(later::contains)) {
-        later.add(block.cid());
+      if (earlier.contains(block.cid()) || erasure.filter(Erasure::isEntireScope).isPresent()) {
+        earlier.addAll(block.links());
+      } else {
         erasure.ifPresent(one -> one.entries().forEach(entry -> names.add(entry.name(restored))));
       }
     }

@@ -95,6 +95,7 @@ public final class AdminTasks
 
   @Override
   public void scopeDownloaded(ScopeId scope) {
+    writer.onDownloaded(scope);
     databaseOf(scope).map(undecided::get).ifPresent(waiting -> waiting.onDownloaded(scope));
     scopeInSync(scope);
   }

@@ -36,9 +36,6 @@ final class UndecidedCollections {
   private static final Duration STALL_CHECK = Duration.ofSeconds(10);
   private static final Duration PROPOSAL_DELAY_STEP = Duration.ofMillis(16);
 
-  /** The longest wait for a host, which may be lost. */
-  private static final Duration HOST_WAIT_MAX = Duration.ofDays(1);
-
   private final Ticker ticker;
   private final PeerLinks links;
   private final RevocationWriter writer;
@@ -162,14 +159,7 @@ final class UndecidedCollections {
       payloads.addAll(adopt(log, task));
     }
     write.accept(isAdmin(log) ? Extension.Type.AMENDMENT : Extension.Type.PROPOSAL, payloads);
-    return tasks.stream().anyMatch(this::awaitsHost)
-        ? Optional.of(HOST_WAIT_MAX.plusNanos(waitNanos))
-        : Optional.empty();
-  }
-
-  private boolean awaitsHost(Task task) {
-    return !task.proposals.hosts().isEmpty()
-        && ticker.nanos() - startNanos < HOST_WAIT_MAX.toNanos();
+    return Optional.empty();
   }
 
   private List<byte[]> list(LocalMemberLog log, Task task) {
@@ -200,11 +190,15 @@ final class UndecidedCollections {
     if (hosts.contains(log.self())) {
       return true;
     }
-    // The removal of an own device waits for no host, because a thief may be writing there.
-    if (awaitsHost(task) && !(isAdmin(log) && decision.wasHeldByCaller(scope))) {
+    // A removal that its caller could have decided waits for no host, where a thief may be writing.
+    boolean isDecidedLate =
+        isAdmin(log)
+            && decision.ruleChange().isEmpty()
+            && (decision.wasHeldByCaller(scope) || decision.isWrittenBy(log.self()));
+    if (!hosts.isEmpty() && !isDecidedLate) {
       return isAdmin(log) && inSync.stream().map(PeerId::key).anyMatch(hosts::contains);
     }
-    return downloaded.contains(scope)
+    return (hosts.isEmpty() && downloaded.contains(scope))
         || !inSync.isEmpty()
         || (isAdmin(log)
             && decision.ruleChange().isEmpty()
@@ -215,7 +209,7 @@ final class UndecidedCollections {
   private List<byte[]> adopt(LocalMemberLog log, Task task) {
     Map<ScopeId, List<Cid>> tips = new TreeMap<>();
     for (ScopeId scope : task.proposed) {
-      if (task.proposals.isListedByHost(scope) || !awaitsHost(task)) {
+      if (task.proposals.isListedByHost(scope) || task.proposals.hosts().isEmpty()) {
         List<Cid> all = new ArrayList<>(task.proposals.tipsIn(scope));
         all.addAll(writer.tipsIn(log, task.decision, scope));
         tips.put(scope, all);
