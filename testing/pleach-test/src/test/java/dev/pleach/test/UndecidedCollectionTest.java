@@ -119,6 +119,28 @@ class UndecidedCollectionTest extends MemberFixture {
   }
 
   @Test
+  void revoke_onlyLimitedReadersHaveTheCollection_revokesLaterWrites() {
+    fill(ApiBridge.createPrivateDatabaseWithKeyPerCollection(owner.pleach(), "owner"));
+    TestDevice reader = add("reader", Role.READ, "notes");
+    add("other reader", Role.READ, "notes");
+    TestDevice bob = add("bob", Role.WRITE);
+    TestDevice carol = add("carol", Role.WRITE);
+    insert(bob, "honest");
+    network.settle();
+    database(owner).evictCollection("notes", UnsentChanges.DISCARD);
+    owner.restart();
+    network.partition(bob, carol);
+
+    members(owner).revoke("bob");
+    network.pass(Duration.ofMinutes(2));
+    insert(bob, "later");
+    network.settle();
+    heal();
+
+    assertNotes(reader, "first", "honest");
+  }
+
+  @Test
   void revoke_outdatedMemberHasTheDecisionBeforeTheHost_keepsTheWritesOnTheHost() {
     fill(ApiBridge.createPrivateDatabase(owner.pleach(), "owner"));
     TestDevice host = add("host", Role.RELAY);
