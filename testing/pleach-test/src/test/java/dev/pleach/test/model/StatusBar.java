@@ -19,11 +19,14 @@ final class StatusBar {
 
   /** Checks that the listener has missed no change, once the network has settled. */
   void check(Run run) {
+    Optional<SyncState> due = Optional.empty();
     for (int waits = 0; waits < 2 && isShown() && !isCurrent(); waits++) {
+      due = Optional.of(peer.database().syncState());
       run.network.pass(DELAY_MAX);
     }
+    // A periodic sync can change the state again during a wait.
     run.check(
-        !isShown() || isCurrent(),
+        !isShown() || isCurrent() || shown.equals(due),
         Invariant.DELIVERED,
         () -> peer + " shows " + shown + " instead of " + peer.database().syncState());
   }
